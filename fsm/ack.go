@@ -51,12 +51,17 @@ func (t *transition) acknowledgeable(
 	if err != nil {
 		return head, err
 	}
-	if item.Participant {
+	limited, err := t.needsParticipant(item.Timeline, string(reader), item.Participant, item.AsUser)
+	if err != nil {
+		return head, err
+	}
+	if limited {
+		item.BoundCursors = item.BoundCursors || item.AsUser
 		switch p, err := t.participant(&head, exists, string(reader)); {
 		case err != nil:
 			return head, err
 		case p.Role == 0:
-			return head, refuse(refusalOf(p.Role, "ack"))
+			return head, refuse(refusalOf(p.Role, "ack", !item.Participant))
 		}
 	}
 	if !exists {

@@ -39,6 +39,11 @@ func (t *transition) append(a *Append) (AppendResult, error) {
 // retry must get its first result. The verdict has the content hash even after a refusal.
 func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before added) (v verdict, err error) {
 	v.content = a.Draft.Hash(tidemark.HashPayload(a.Draft.Payload))
+	if a.AsUser {
+		if err := t.bindAppend(a); err != nil {
+			return v, err
+		}
+	}
 	known, planned := before[a.Draft.ID]
 	found := planned
 	if !found && exists && !plantedNoDedupe() {
@@ -52,7 +57,7 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 	}
 	var writer tidemark.Participant
 	if a.Participant {
-		if writer, err = t.writerOf(&a.Draft, head, exists); err != nil {
+		if writer, err = t.writerOf(a, head, exists); err != nil {
 			return v, err
 		}
 	}

@@ -20,7 +20,7 @@ func (d *AppendDecoder) Decode(command []byte) (*Append, error) {
 	if d.command.kind != kindAppend {
 		return nil, fmt.Errorf("%w: the command is not an append", tidemark.ErrCorrupt)
 	}
-	if d.command.append.Participant || d.command.append.BoundCursors {
+	if a := &d.command.append; a.Participant || a.BoundCursors || a.AsUser {
 		return nil, fmt.Errorf("%w: the append has a field that only a leader sets", tidemark.ErrCorrupt)
 	}
 	return &d.command.append, nil

@@ -130,6 +130,13 @@ var (
 		Action: tidemark.GrantVerbs,
 		Grant:  tidemark.Grant{Subject: "role:everyone", Verbs: tidemark.VerbRead, Scope: "conv/", Participants: true},
 	}}
+	appendAsUser = Append{Draft: fannedAppend.Draft, AsUser: true}
+	ackAsUser    = Ack{Reader: "bob", Items: []AckItem{{Timeline: "conv/1", Read: seq(3), AsUser: true}}}
+	recallAsUser = Revise{Draft: someRecall.Draft, SeqID: 301, Redact: true, AsUser: true}
+	dialogAsUser = UpdateDialogs{User: "bob", Items: []DialogItem{{AsUser: true}}}
+	grantAsUser  = ChangeAccess{AccessChange: tidemark.AccessChange{
+		Action: tidemark.GrantVerbs, Grant: tidemark.Grant{Subject: "frontend", Verbs: tidemark.VerbRead, AsUser: true},
+	}}
 	goldenTime = time.Unix(1_800_000_000, 5)
 )
 
@@ -201,6 +208,11 @@ var golden = []struct {
 	{"set-participants-removal", someRemoval.Encode(), command{kind: kindParticipants, participants: &someRemoval}},
 	{"append-participant", participantAppend.Encode(), command{kind: kindAppend, append: participantAppend}},
 	{"ack-participant", participantAck.Encode(), command{kind: kindAck, ack: participantAck}},
+	{"append-as-user", appendAsUser.Encode(), command{kind: kindAppend, append: appendAsUser}},
+	{"ack-as-user", ackAsUser.Encode(), command{kind: kindAck, ack: ackAsUser}},
+	{"revise-as-user", recallAsUser.Encode(), command{kind: kindRevise, revise: recallAsUser}},
+	{"update-dialogs-as-user", dialogAsUser.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &dialogAsUser}},
+	{"change-access-as-user", grantAsUser.Encode(), command{kind: kindChangeAccess, changeAccess: &grantAsUser}},
 	{"append-bound", boundAppend.Encode(), command{kind: kindAppend, append: boundAppend}},
 	{"ack-bound", boundAck.Encode(), command{kind: kindAck, ack: boundAck}},
 	{"revise-participant", participantRecall.Encode(), command{kind: kindRevise, revise: participantRecall}},

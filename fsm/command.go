@@ -19,6 +19,8 @@ type Append struct {
 	// Participant refuses the append unless the sender's user is a participant who may write. A retry of an append
 	// that was applied still gets its first result. It needs LevelParticipants.
 	Participant bool
+	// AsUser makes the append a participant's if its timeline is a conversation. It needs LevelViews.
+	AsUser bool
 	// BoundCursors is that of AckItem, for AdvanceSender.
 	BoundCursors bool
 	// OwnLine limits AdvanceSender to the message's collapsed thread, or to the main line. It needs LevelThreads.
@@ -54,6 +56,8 @@ type AckItem struct {
 	Floor *tidemark.SeqID
 	// Participant fails the item unless the reader's user is a participant. It needs LevelParticipants.
 	Participant bool
+	// AsUser sets Participant and BoundCursors if the timeline is a conversation. It needs LevelViews.
+	AsUser bool
 	// BoundCursors has a new cursor displace another if the user has too many devices. It needs LevelDeviceCursors.
 	BoundCursors bool
 	// MainRead, unless it is 0, raises the read mark but leaves the replies in collapsed threads unread. It needs
@@ -153,6 +157,8 @@ type Revise struct {
 	// Participant refuses the revision unless the sender's user is a participant whose role allows it. It needs
 	// LevelParticipants.
 	Participant bool
+	// AsUser sets Participant if the timeline is a conversation. It needs LevelViews.
+	AsUser bool
 }
 
 // ReviseResult is the outcome of a Revise.

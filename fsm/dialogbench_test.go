@@ -15,9 +15,8 @@ import (
 )
 
 func dialogsOf(user tidemark.Principal, limit int) *query.DialogQuery {
-	all := func(tidemark.TimelineID, bool) bool { return true }
 	return &query.DialogQuery{
-		DialogScope: query.DialogScope{User: user, Allows: all}, Limit: limit, MaxBytes: 1 << 20, WithPreviews: true,
+		DialogScope: query.DialogScope{User: user}, Limit: limit, MaxBytes: 1 << 20, WithPreviews: true,
 	}
 }
 

@@ -92,7 +92,11 @@ func (t clearing) plan(user tidemark.Principal, item *DialogItem) (p dialogPlan,
 	if present, err := t.batch.Participant(&p.head, user); err != nil || present.Role != 0 {
 		return p, err
 	}
-	if _, listed, err := t.batch.Dialogs().Settings(p.head.Number, user); err != nil || listed && !item.Participant {
+	limited, err := t.needsParticipant(item.Timeline, string(user), item.Participant, item.AsUser)
+	if err != nil {
+		return p, err
+	}
+	if _, listed, err := t.batch.Dialogs().Settings(p.head.Number, user); err != nil || listed && !limited {
 		return p, err
 	}
 	if p.former, err = t.batch.Dialogs().Cleared(p.head.Number, user); err != nil || p.former.End != 0 {

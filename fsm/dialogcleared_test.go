@@ -108,7 +108,7 @@ func TestAPrivateDeletionShowsToNobodyElse(t *testing.T) {
 		b.do(teamChange(tidemark.ParticipantChange{PrivateDeletions: &private}))
 		b.update("bob", tidemark.DialogUpdate{Read: b.say("ann")})
 		seenBy := func(user tidemark.Principal) string {
-			sight := b.store.SeenBy(query.Viewer{User: user, Limited: func(tidemark.TimelineID) bool { return true }})
+			sight := b.store.SeenBy(query.Viewer{User: user, Binding: query.AsParticipant.In})
 			page, err := sight.CursorsByTimeline(team, 0, "", 10)
 			b.succeed(err)
 			explained, err := sight.Explain(team, 1, "", 10)

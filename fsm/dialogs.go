@@ -38,6 +38,8 @@ type DialogItem struct {
 	tidemark.DialogUpdate
 	// Participant fails the item unless the user is a participant.
 	Participant bool
+	// AsUser does that only if the timeline is a conversation. It needs LevelViews.
+	AsUser bool
 }
 
 // TendDialogs does a bounded step of the leader's work on dialogs. It needs LevelDialogs. Its result is a NoopResult,
@@ -85,6 +87,7 @@ func (u *UpdateDialogs) fields(c *coder.Coder) {
 			coder.Number(c, 1, root)
 		}
 		coder.Number(c, 17, &item.RemovedBefore)
+		coder.Flag(c, 18, &item.AsUser)
 	}
 	coder.Flag(c, 3, &u.Partial)
 }
@@ -160,7 +163,7 @@ func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p di
 		return p, err
 	}
 	marks := AckItem{Timeline: item.Timeline, Read: &item.Read, Floor: &item.Floor, Participant: item.Participant}
-	marks.MainRead = item.MainRead
+	marks.MainRead, marks.AsUser = item.MainRead, item.AsUser
 	if p.head, err = t.acknowledgeable(tidemark.ReaderID(user), &marks, whole); err != nil {
 		return p, err
 	}

@@ -49,9 +49,9 @@ func TestQuietDialogsCostNothing(t *testing.T) {
 	b.next(inEach(300, func(id tidemark.TimelineID) []byte { return joinOf(id, "bob") })...)
 	b.next(inEach(300, func(id tidemark.TimelineID) []byte { return fanOutTo(id, "m") })...)
 	bob, looks, q := b.copyOf("bob"), 0, dialogsOf("bob", 5)
-	q.Allows = func(tidemark.TimelineID, bool) bool {
+	q.Binding = func(tidemark.TimelineID) query.Binding {
 		looks++
-		return true
+		return query.Whole
 	}
 	b.reopen()
 	if page, err := b.store.SyncDialogs(q, bob.has); err != nil || looks > 0 || page.Totals.Badge != 300 {

@@ -255,6 +255,7 @@ func (a *Append) fields(c *coder.Coder) {
 	coder.Given(c, 14, &d.Timer.Seconds, &d.Timer.Given)
 	coder.Number(c, 15, &d.Timer.At)
 	coder.Flag(c, 16, &a.OwnLine)
+	coder.Flag(c, 17, &a.AsUser)
 }
 
 func attributes(c *coder.Coder, n protowire.Number, values *tidemark.Attributes) {
@@ -280,6 +281,7 @@ func (a *Ack) fields(c *coder.Coder) {
 		coder.Flag(c, 5, &item.Participant)
 		coder.Flag(c, 6, &item.BoundCursors)
 		coder.Number(c, 7, &item.MainRead)
+		coder.Flag(c, 8, &item.AsUser)
 	}
 	coder.Flag(c, 3, &a.Rewind)
 	coder.Flag(c, 4, &a.Partial)
@@ -365,13 +367,14 @@ func (r *Revise) fields(c *coder.Coder) {
 	}
 	a := draftField(c, &r.Draft)
 	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Participant || a.BoundCursors ||
-		a.OwnLine || a.Draft.ClientTime != tidemark.NoTime {
+		a.OwnLine || a.AsUser || a.Draft.ClientTime != tidemark.NoTime {
 		c.Fail(fmt.Errorf("%w: revise has a draft with more than its content", tidemark.ErrCorrupt))
 	}
 	coder.Number(c, 2, &r.SeqID)
 	coder.Optional(c, 3, &r.Expected)
 	coder.Flag(c, 4, &r.Redact)
 	coder.Flag(c, 5, &r.Participant)
+	coder.Flag(c, 6, &r.AsUser)
 }
 
 // draftField is field 1, an Append that stands for its draft. It returns the Append.
@@ -429,38 +432,6 @@ func (u *CleanUp) fields(c *coder.Coder) {
 	}
 	coder.Number(c, 3, &u.Run)
 	coder.Flag(c, 4, &u.Search)
-}
-
-func (a *ChangeAccess) fields(c *coder.Coder) {
-	coder.Number(c, 1, &a.Action)
-	coder.Text(c, 2, &a.Grant.Subject)
-	coder.Number(c, 3, &a.Grant.Verbs)
-	coder.Text(c, 4, &a.Grant.Scope)
-	coder.Flag(c, 5, &a.Grant.Exact)
-	coder.Flag(c, 6, &a.Grant.Deny)
-	coder.Text(c, 7, &a.Principal)
-	coder.Text(c, 8, &a.Name)
-	coder.Hash(c, 9, a.Hash[:])
-	coder.Number(c, 10, &a.Lifetime)
-	coder.Number(c, 11, &a.Overlap)
-	coder.Text(c, 12, &a.FirstAdmin)
-	coder.Text(c, 13, &a.Author.Principal)
-	coder.Number(c, 14, &a.Author.Issued)
-	coder.Hash(c, 15, a.Author.Key[:])
-	coder.Number(c, 16, &a.WallTime)
-	coder.Flag(c, 17, &a.Grant.Participants)
-}
-
-func (a *Act) fields(c *coder.Coder) {
-	coder.Text(c, 1, &a.ID)
-	coder.Text(c, 2, &a.Who)
-	coder.Text(c, 3, &a.How)
-	coder.Text(c, 4, &a.From)
-	coder.Text(c, 5, &a.Node)
-	coder.Text(c, 6, &a.Action)
-	coder.Text(c, 7, &a.Detail)
-	coder.Text(c, 8, &a.Outcome)
-	coder.Payload(c, 9, &a.Command)
 }
 
 func (a *Archive) fields(c *coder.Coder) {

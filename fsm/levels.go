@@ -124,7 +124,7 @@ const (
 
 	// LevelViews adds grants that hold as the named user, and the records by which removed users and deleted
 	// conversations stay known.
-	LevelViews uint32 = 22
+	LevelViews uint32 = pebblestore.ViewLevel
 )
 
 // Level is the feature level that this version knows.

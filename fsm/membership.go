@@ -89,7 +89,8 @@ func (p *participantPlan) mayOutgrow(change *tidemark.ParticipantChange) bool {
 }
 
 // writerOf returns the record of the sender of a participant's append, or a refusal if its role does not allow that.
-func (t *transition) writerOf(d *tidemark.Draft, head *tidemark.Head, exists bool) (p tidemark.Participant, err error) {
+func (t *transition) writerOf(a *Append, head *tidemark.Head, exists bool) (p tidemark.Participant, err error) {
+	d := &a.Draft
 	if exists {
 		p, err = t.batch.Sender(head, tidemark.Principal(tidemark.UserOf(d.Sender)))
 	}
@@ -99,5 +100,5 @@ func (t *transition) writerOf(d *tidemark.Draft, head *tidemark.Head, exists boo
 	if allowed, err := t.judgeReader(d, head, p.Role); allowed || err != nil {
 		return p, err
 	}
-	return p, refuseIn(d.Timeline, refusalOf(p.Role, "append, and ack to advance its cursor"))
+	return p, refuseIn(d.Timeline, refusalOf(p.Role, "append, and ack to advance its cursor", a.AsUser))
 }

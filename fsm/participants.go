@@ -346,14 +346,6 @@ var errOthersMessage = fmt.Errorf(
 	"%w: among participants only a moderator redacts the messages of others, and an edit needs revise,append-as",
 	tidemark.ErrPermissionDenied)
 
-// refusalOf returns the error for a user whose role does not allow a write. needs names the verbs that would.
-func refusalOf(role tidemark.ParticipantRole, needs string) error {
-	if role == 0 {
-		return fmt.Errorf("%w: the caller is no participant, so it needs %s", tidemark.ErrPermissionDenied, needs)
-	}
-	return fmt.Errorf("%w: the caller has the role %s, so it needs %s", tidemark.ErrPermissionDenied, role, needs)
-}
-
 // checkParticipants reports the first broken rule.
 func checkParticipants(c *SetParticipants, names *nameRules) error {
 	if err := checkName(string(c.Timeline), names.timeline, whole, "timeline"); err != nil {

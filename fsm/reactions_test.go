@@ -29,7 +29,7 @@ func quietGroup(t *testing.T) *archiveBench {
 }
 
 func (b *bench) seenBy(user tidemark.Principal) query.Sight {
-	return b.store.SeenBy(query.Viewer{User: user, Limited: tidemark.TimelineID.HasDialogs})
+	return b.store.SeenBy(query.Viewer{User: user, Named: true, Binding: query.InConversations.In})
 }
 
 // withGaps writes the entries of the conversation as SEQ, or with a gap as AFTER~SEQ. It checks the digests of gaps.

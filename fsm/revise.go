@@ -13,9 +13,14 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	if err := checkRevise(c, t.names()); err != nil {
 		return ReviseResult{}, err
 	}
+	if c.AsUser {
+		if err := t.bindSender(&c.Draft, &c.Participant); err != nil {
+			return ReviseResult{}, err
+		}
+	}
 	head, err := t.existing(c.Draft.Timeline)
 	if c.Participant && reasonOf(err) != nil {
-		err = refuseIn(c.Draft.Timeline, refusalOf(0, toRevise))
+		err = refuseIn(c.Draft.Timeline, refusalOf(0, toRevise, c.AsUser))
 	}
 	if err != nil {
 		return ReviseResult{}, err
@@ -41,7 +46,7 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	}
 	switch {
 	case c.Participant && reviser.Role < tidemark.Writer:
-		return ReviseResult{}, refuseIn(head.Timeline, refusalOf(reviser.Role, toRevise))
+		return ReviseResult{}, refuseIn(head.Timeline, refusalOf(reviser.Role, toRevise, c.AsUser))
 	case found && known.SeqID < reviser.First:
 		return ReviseResult{}, refuse(tidemark.ErrMessageIDConflict)
 	case found:

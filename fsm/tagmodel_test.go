@@ -230,7 +230,7 @@ func normalized(summaries []tidemark.MessageSummary) []tidemark.MessageSummary {
 
 func (w *tagWorld) compare(name string) {
 	user, u := tidemark.Principal(name), w.users[name]
-	viewer := query.Viewer{User: user, Limited: func(tidemark.TimelineID) bool { return true }}
+	viewer := query.Viewer{User: user, Binding: query.AsParticipant.In}
 	q := query.TagQuery{Timeline: tagged, User: user, Tags: plainTags}
 	for seq := tidemark.SeqID(1); seq <= w.last(); seq += 400 {
 		q.SeqIDs = append(q.SeqIDs, seq)

@@ -45,7 +45,7 @@ func TestLevel20FixtureOfTerms(t *testing.T) {
 		t.Error("the stored records differ from today's")
 	}
 	dialogOf := func(user tidemark.Principal) tidemark.Dialog {
-		scope := query.DialogScope{User: user, Allows: func(tidemark.TimelineID, bool) bool { return true }}
+		scope := query.DialogScope{User: user}
 		page, err := b.store.Dialogs(&query.DialogQuery{DialogScope: scope, Limit: 1}, nil, true)
 		b.succeed(err)
 		return page.Dialogs[0]

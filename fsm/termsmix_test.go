@@ -88,7 +88,7 @@ func (m *mixer) update() UpdateDialogs {
 		{FollowThreads: []tidemark.SeqID{root}, ReadTags: threadMark(root, root)}, {LeaveThreads: []tidemark.SeqID{root}},
 	}[m.IntN(6)]
 	u.Timeline = team
-	return UpdateDialogs{User: m.user(), Items: []DialogItem{{u, m.oneIn(2)}}}
+	return UpdateDialogs{User: m.user(), Items: []DialogItem{{DialogUpdate: u, Participant: m.oneIn(2)}}}
 }
 
 func (m *mixer) change() SetParticipants {

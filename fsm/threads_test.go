@@ -52,7 +52,7 @@ func (b teamBench) say(sender tidemark.Principal, tags ...string) tidemark.SeqID
 
 func (b teamBench) update(user tidemark.Principal, u tidemark.DialogUpdate) AckResult {
 	u.Timeline = team
-	return b.do(UpdateDialogs{User: user, Items: []DialogItem{{u, true}}}.Encode()).(AckResult)
+	return b.do(UpdateDialogs{User: user, Items: []DialogItem{{DialogUpdate: u, Participant: true}}}.Encode()).(AckResult)
 }
 
 func (b teamBench) dialog(user tidemark.Principal) shownDialog { return b.copyOf(user).dialogs[team] }

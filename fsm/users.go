@@ -142,6 +142,7 @@ func (t *transition) recordErasure(c *RecordErasure) (ErasureResult, error) {
 		if err := t.batch.Blocks().Erase(c.User); err != nil { // a device may have added some meanwhile
 			return ErasureResult{}, err
 		}
+		t.batch.ForgetRemovals(c.User)
 		job.Ended = max(t.time, job.Started)
 		job.User = ""
 		job.Actor = ""

@@ -108,7 +108,7 @@ func (s scale) append(a *Append) (load raftlog.Load, err error) {
 	if all, err := s.weighAppend(&load, &a.Draft); all || err != nil {
 		return load, err
 	}
-	toSet := a.FanOut.Recipients
+	toSet := a.FanOut.Recipients || a.AsUser
 	if !toSet {
 		toSet, err = store.AlwaysFansOut(id)
 	}

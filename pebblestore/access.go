@@ -11,7 +11,7 @@ import (
 // An access record is version u8 and, by the kind that its name begins with:
 //
 //	grant       subject text  scope text  verbs uvarint  exact u8  deny u8
-//	            and, only of a grant for participants, the byte 1
+//	            and, only of a grant for participants, the byte 1, or of one as the named user, the bytes 0 1
 //	key         name text  principal text  then twice, for the current and the previous secret:
 //	            hash 32 bytes  issued i64  expires i64
 //	revocation  principal text  not before i64
@@ -28,6 +28,9 @@ func appendAccess(b []byte, r tidemark.AccessRecord) []byte {
 		b = appendText(appendText(b, r.Grant.Subject), r.Grant.Scope)
 		b = binary.AppendUvarint(b, uint64(r.Grant.Verbs))
 		b = append(b, byteOf(r.Grant.Exact), byteOf(r.Grant.Deny))
+		if r.Grant.AsUser {
+			return append(b, 0, 1)
+		}
 		if r.Grant.Participants {
 			b = append(b, 1)
 		}
@@ -68,7 +71,8 @@ func decodeAccess(key, record []byte) (r tidemark.AccessRecord, err error) {
 		}
 		if len(d.rest) > 0 {
 			r.Grant.Participants = d.boolean()
-			d.bad = d.bad || !r.Grant.Participants
+			r.Grant.AsUser = !r.Grant.Participants && d.boolean()
+			d.bad = d.bad || r.Grant.Participants == r.Grant.AsUser
 		}
 	case access.Keys:
 		r.Key = &tidemark.Key{Name: string(d.text()), Principal: tidemark.Principal(d.text())}

@@ -77,7 +77,9 @@ func (p *pulling) beginCatchUp(t *query.SyncTimeline) (c *catchingUp, err error)
 	}
 	c.kinds.inbox = strings.HasPrefix(string(h.Timeline), tidemark.InboxPrefix)
 	user := p.pull.Reader.User()
-	if user == "" && p.view.viewer != nil {
+	if user == "" && c.kinds.inbox {
+		user = query.OwnerOf(h.Timeline)
+	} else if user == "" && p.view.viewer != nil {
 		user = string(p.view.viewer.User)
 	}
 	c.kinds.user = keyOfUser(user)

@@ -130,7 +130,7 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
-		c.checkAccess, c.checkParticipations, c.checkGarbage, c.checkLifetimes, c.onCheckStore,
+		c.checkAccess, c.checkParticipations, c.checkRemovals, c.checkGarbage, c.checkLifetimes, c.onCheckStore,
 	} {
 		if err := step(); err != nil {
 			return err

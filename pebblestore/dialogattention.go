@@ -25,7 +25,11 @@ func (u *userView) attention(
 ) (tidemark.Attention, error) {
 	v := u.view
 	s, err := u.standingIn(at.Timeline)
-	if err != nil || s.head.Number == 0 || !scope.Allows(at.Timeline, s.role != 0) {
+	allowed := false
+	if err == nil {
+		allowed, err = u.allows(scope, &s)
+	}
+	if !allowed {
 		return tidemark.AttentionDue, err // the answer tells nothing of the timeline
 	}
 	c, err := v.conversationIn(&s.head)

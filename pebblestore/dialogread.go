@@ -47,8 +47,21 @@ func (u *userView) dialogIn(scope *query.DialogScope, number uint64) (s standing
 	if s.head.Timeline = id; err != nil || !id.HasDialogs() {
 		return s, false, err
 	}
-	s, err = u.standingIn(id)
-	return s, err == nil && s.listed && scope.Shows(id, s.role != 0), err
+	if s, err = u.standingIn(id); err != nil || !s.listed || !id.SelectedBy(scope.Prefix) {
+		return s, false, err
+	}
+	shown, err = u.allows(scope, &s)
+	return s, shown, err
+}
+
+// allows reports whether a scope may see the user's standing in a timeline, and whether that exists.
+func (u *userView) allows(scope *query.DialogScope, s *standing) (bool, error) {
+	binding := scope.BindingIn(s.head.Timeline)
+	if s.head.Number == 0 || s.role != 0 {
+		return s.head.Number != 0 && binding != query.Never, nil
+	}
+	limited, err := u.view.excludes(&s.head, tidemark.Principal(u.user), binding)
+	return !limited && err == nil, err
 }
 
 func (u *userView) mute(id tidemark.TimelineID) (muteRecord, error) {
@@ -229,7 +242,7 @@ func (p *dialogPager) addChanged(has *query.DialogSync) error {
 		case err != nil:
 		case shown:
 			err = p.add(&s)
-		case had[number] && p.user.hasLost(&s, number, has.Since) && scope.Shows(id, true) &&
+		case had[number] && p.user.hasLost(&s, number, has.Since) && scope.Covers(id) &&
 			p.fits(removedBytes+len(id)):
 			p.page.Removed = append(p.page.Removed, id)
 		}

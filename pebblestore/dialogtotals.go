@@ -143,7 +143,11 @@ func (u *userView) progress(
 ) (p tidemark.Progress, err error) {
 	s, err := u.standingIn(id)
 	h, c := &s.head, &s.cursor.Cursor
-	if err != nil || h.Number == 0 || !scope.Allows(id, s.role != 0) {
+	allowed := false
+	if err == nil {
+		allowed, err = u.allows(scope, &s)
+	}
+	if !allowed {
 		return tidemark.Progress{Timeline: id, Missing: true}, err
 	}
 	share, err := u.shareOf(&s, counted)

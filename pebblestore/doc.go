@@ -93,6 +93,8 @@
 //	                                      root of the thread with that newest unread reply, seq of the key before
 //	0x36  number u64                      the four fields of a mainLine; see threadmainline.go
 //	0x37  number u64  inbox u64           of a removed user: end, floor, hidden before, created time of the inbox
+//	0x38  SHA-256 of a user, 16 bytes  number u64
+//	                                      version u8: the user was removed. The empty user: a conversation was deleted
 //
 // The values of 0x35 to 0x37 are a version u8 and uvarints, without the zeros at their end. In 0x2d 0x02, the tag of
 // zeros counts all replies that are not silent.

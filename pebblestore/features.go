@@ -337,6 +337,19 @@ func (v *view) featuresShareContent(inbox tidemark.TimelineID, source *tidemark.
 	return v.sharesGap(inbox, source, number)
 }
 
+// featuresKnowRemoval reports whether a removal below ViewLevel has left a record of a user.
+func (v *view) featuresKnowRemoval(h *tidemark.Head, user tidemark.Principal) (bool, error) {
+	if c, err := v.conversation(h.Number); c.Version == 0 || err != nil {
+		return false, err
+	}
+	inbox, exists, err := v.head(tidemark.InboxOf(user))
+	if !exists {
+		return false, err
+	}
+	c, err := v.cleared(h.Number, &inbox)
+	return c.End != 0, err
+}
+
 // onCountUnread returns view.unread as the features correct it, and sets the mentions of the cursor.
 func (v *view) onCountUnread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
 	n, err := v.unreadCounts(h, c)

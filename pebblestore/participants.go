@@ -281,6 +281,7 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 	if p.Role == 0 {
 		b.engine.Delete(appendParticipantKey(b.key[:0], number, p.User))
 		b.engine.Delete(appendParticipationKey(b.key[:0], p.User, p.Timeline))
+		b.putRemoval(p.User, number)
 	} else {
 		b.value = appendParticipant(b.value[:0], &record)
 		b.engine.Set(appendParticipantKey(b.key[:0], number, p.User), b.value)
@@ -293,7 +294,7 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 }
 
 // deleteConversation deletes what a range deletion does not reach of a timeline's participants.
-func (b *stage) deleteConversation(h *tidemark.Head) error {
+func (b *Batch) deleteConversation(h *tidemark.Head) error {
 	c, err := b.view.conversation(h.Number)
 	if err != nil || c.Version == 0 {
 		return err
@@ -301,7 +302,9 @@ func (b *stage) deleteConversation(h *tidemark.Head) error {
 	all, err := b.view.participants(h, "", tidemark.MaxParticipants)
 	for i := range all {
 		b.engine.Delete(appendParticipationKey(b.key[:0], all[i].User, h.Timeline))
+		b.putRemoval(all[i].User, h.Number)
 	}
+	b.putRemoval("", h.Number)
 	b.engine.Delete(appendNumberPrefix(b.key[:0], tableConversation, h.Number))
 	return err
 }

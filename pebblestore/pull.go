@@ -57,7 +57,7 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 			return nil, err
 		}
 		switch err := v.narrow(at.Timeline, &head, found && !head.Deleted); {
-		case q.SkipHidden && errors.Is(err, errNoParticipant):
+		case q.SkipHidden && errors.Is(err, tidemark.ErrPermissionDenied):
 			continue
 		case err != nil:
 			return nil, err

@@ -65,6 +65,7 @@ const (
 	tableThread
 	tableMainLine
 	tableCleared
+	tableRemoval
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -233,6 +234,7 @@ func tables() [tableEnd]table {
 			Table: asFilteredHash, numbered: true, deleted: true, textless: true,
 			describe: numberedName("deletion by inbox %x in"), check: checkSeqIDs(tableCleared),
 		},
+		tableRemoval: {cached: true, textless: true, describe: named("removal %x")},
 	}
 }
 

@@ -30,6 +30,7 @@ type view struct {
 	// it has joined late, by number.
 	viewer    *query.Viewer
 	firstSeen map[uint64]tidemark.SeqID
+	judged    judgement
 	// expired is nil for a view that shows all content.
 	expired *expiredContent
 	viewFeatures

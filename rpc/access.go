@@ -58,7 +58,7 @@ func parseGrant(given *tidemarkv1.Grant) (tidemark.Grant, error) {
 	verbs, err := tidemark.ParseVerbs("verbs", given.GetVerbs())
 	return tidemark.Grant{
 		Subject: tidemark.Subject(given.GetSubject()), Verbs: verbs, Scope: given.GetScope(), Exact: given.GetExact(),
-		Deny: given.GetDeny(), Participants: given.GetParticipants(),
+		Deny: given.GetDeny(), Participants: given.GetParticipants(), AsUser: given.GetAsUser(),
 	}, err
 }
 
@@ -119,7 +119,7 @@ func toAccessRecord(r tidemark.AccessRecord) *tidemarkv1.AccessRecord {
 	case r.Grant != nil:
 		out.Record = &tidemarkv1.AccessRecord_Grant{Grant: &tidemarkv1.Grant{
 			Subject: string(r.Grant.Subject), Verbs: r.Grant.Verbs.Names(), Scope: r.Grant.Scope, Exact: r.Grant.Exact,
-			Deny: r.Grant.Deny, Participants: r.Grant.Participants,
+			Deny: r.Grant.Deny, Participants: r.Grant.Participants, AsUser: r.Grant.AsUser,
 		}}
 	case r.Assignment != nil:
 		out.Record = &tidemarkv1.AccessRecord_RoleAssignment{RoleAssignment: &tidemarkv1.RoleAssignment{
@@ -174,6 +174,7 @@ func (s *Server) Can(ctx context.Context, req *tidemarkv1.CanRequest) (*tidemark
 func parseCan(req *tidemarkv1.CanRequest) (service.CanRequest, error) {
 	return service.CanRequest{
 		Principal: tidemark.Principal(req.GetPrincipal()), Timeline: tidemark.TimelineID(req.GetTimeline()),
+		Reader: tidemark.ReaderID(req.GetReader()),
 	}, nil
 }
 

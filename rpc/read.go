@@ -155,7 +155,10 @@ func (s *Server) Get(ctx context.Context, req *tidemarkv1.GetRequest) (*tidemark
 }
 
 func parseGet(req *tidemarkv1.GetRequest) (r *service.GetRequest, err error) {
-	r = &service.GetRequest{Timeline: tidemark.TimelineID(req.GetTimeline()), WithoutContent: req.GetWithoutContent()}
+	r = &service.GetRequest{
+		Timeline: tidemark.TimelineID(req.GetTimeline()), Reader: tidemark.ReaderID(req.GetReader()),
+		WithoutContent: req.GetWithoutContent(),
+	}
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return r, err
 	}

@@ -63,6 +63,7 @@ var priorityOf = map[tidemarkv1.TailPriority]service.Priority{
 func parseTailSubscription(item *tidemarkv1.TailSubscription) service.TailSubscription {
 	s := service.TailSubscription{
 		Tag: item.GetTag(), Timeline: tidemark.TimelineID(item.GetTimeline()), NotifyOnly: item.GetNotifyOnly(),
+		Reader: tidemark.ReaderID(item.GetReader()),
 	}
 	var known bool
 	if s.Priority, known = priorityOf[item.GetPriority()]; !known {

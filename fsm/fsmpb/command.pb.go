@@ -707,8 +707,10 @@ type Append struct {
 	TimerSeconds   *uint64 `protobuf:"varint,14,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
 	ExpiresAt      uint64  `protobuf:"varint,15,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
 	AdvanceOwnLine bool    `protobuf:"varint,16,opt,name=advance_own_line,json=advanceOwnLine,proto3" json:"advance_own_line,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// In a conversation, the append is a participant's. Only a leader sets this, from feature level 22 on.
+	AsUser        bool `protobuf:"varint,17,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Append) Reset() {
@@ -849,6 +851,13 @@ func (x *Append) GetExpiresAt() uint64 {
 func (x *Append) GetAdvanceOwnLine() bool {
 	if x != nil {
 		return x.AdvanceOwnLine
+	}
+	return false
+}
+
+func (x *Append) GetAsUser() bool {
+	if x != nil {
+		return x.AsUser
 	}
 	return false
 }
@@ -1036,6 +1045,8 @@ type AckItem struct {
 	BoundCursors bool `protobuf:"varint,6,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
 	// Raises the read mark, but leaves the replies in collapsed threads unread. It needs feature level 20.
 	MainReadSeqId uint64 `protobuf:"varint,7,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
+	// In a conversation, the item has participant and bound_cursors. It needs feature level 22.
+	AsUser        bool `protobuf:"varint,8,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1117,6 +1128,13 @@ func (x *AckItem) GetMainReadSeqId() uint64 {
 		return x.MainReadSeqId
 	}
 	return 0
+}
+
+func (x *AckItem) GetAsUser() bool {
+	if x != nil {
+		return x.AsUser
+	}
+	return false
 }
 
 // Noop changes nothing but the applied index. A new leader proposes one to learn when it has applied
@@ -2277,7 +2295,9 @@ type Revise struct {
 	ExpectedRevision *uint64 `protobuf:"varint,3,opt,name=expected_revision,json=expectedRevision,proto3,oneof" json:"expected_revision,omitempty"`
 	Redact           bool    `protobuf:"varint,4,opt,name=redact,proto3" json:"redact,omitempty"`
 	// The sender's user must be a participant whose role allows the revision.
-	Participant   bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
+	Participant bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
+	// In a conversation, the revision is a participant's. It needs feature level 22.
+	AsUser        bool `protobuf:"varint,6,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2343,6 +2363,13 @@ func (x *Revise) GetRedact() bool {
 func (x *Revise) GetParticipant() bool {
 	if x != nil {
 		return x.Participant
+	}
+	return false
+}
+
+func (x *Revise) GetAsUser() bool {
+	if x != nil {
+		return x.AsUser
 	}
 	return false
 }
@@ -2836,7 +2863,9 @@ type ChangeAccess struct {
 	// The leader's wall clock, in nanoseconds since 1970.
 	WallTime uint64 `protobuf:"varint,16,opt,name=wall_time,json=wallTime,proto3" json:"wall_time,omitempty"`
 	// The grant is for participants.
-	Participants  bool `protobuf:"varint,17,opt,name=participants,proto3" json:"participants,omitempty"`
+	Participants bool `protobuf:"varint,17,opt,name=participants,proto3" json:"participants,omitempty"`
+	// The grant holds as the named user. It needs feature level 22.
+	AsUser        bool `protobuf:"varint,18,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2986,6 +3015,13 @@ func (x *ChangeAccess) GetWallTime() uint64 {
 func (x *ChangeAccess) GetParticipants() bool {
 	if x != nil {
 		return x.Participants
+	}
+	return false
+}
+
+func (x *ChangeAccess) GetAsUser() bool {
+	if x != nil {
+		return x.AsUser
 	}
 	return false
 }
@@ -3516,8 +3552,10 @@ type DialogItem struct {
 	FollowThreads      []*ThreadRoot `protobuf:"bytes,15,rep,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
 	LeaveThreads       []*ThreadRoot `protobuf:"bytes,16,rep,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
 	RemovedBeforeSeqId uint64        `protobuf:"varint,17,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// In a conversation, the item has participant. It needs feature level 22.
+	AsUser        bool `protobuf:"varint,18,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DialogItem) Reset() {
@@ -3667,6 +3705,13 @@ func (x *DialogItem) GetRemovedBeforeSeqId() uint64 {
 		return x.RemovedBeforeSeqId
 	}
 	return 0
+}
+
+func (x *DialogItem) GetAsUser() bool {
+	if x != nil {
+		return x.AsUser
+	}
+	return false
 }
 
 type ThreadRoot struct {
@@ -4367,7 +4412,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04acks\x18  \x01(\v2\x15.tidemark.fsm.v1.AcksH\x00R\x04acks\x121\n" +
 	"\x06expire\x18! \x01(\v2\x17.tidemark.fsm.v1.ExpireH\x00R\x06expire\x12D\n" +
 	"\rupdate_blocks\x18\" \x01(\v2\x1d.tidemark.fsm.v1.UpdateBlocksH\x00R\fupdateBlocksB\x06\n" +
-	"\x04kind\"\xc7\x05\n" +
+	"\x04kind\"\xe0\x05\n" +
 	"\x06Append\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x1d\n" +
 	"\n" +
@@ -4390,7 +4435,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rtimer_seconds\x18\x0e \x01(\x04H\x04R\ftimerSeconds\x88\x01\x01\x12\x1d\n" +
 	"\n" +
 	"expires_at\x18\x0f \x01(\x04R\texpiresAt\x12(\n" +
-	"\x10advance_own_line\x18\x10 \x01(\bR\x0eadvanceOwnLineB\x0e\n" +
+	"\x10advance_own_line\x18\x10 \x01(\bR\x0eadvanceOwnLine\x12\x17\n" +
+	"\aas_user\x18\x11 \x01(\bR\x06asUserB\x0e\n" +
 	"\f_client_timeB\x17\n" +
 	"\x15_expected_last_seq_idB\x15\n" +
 	"\x13_fan_out_recipientsB\x11\n" +
@@ -4408,7 +4454,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\apartial\x18\x04 \x01(\bH\x01R\apartial\x88\x01\x01B\t\n" +
 	"\a_rewindB\n" +
 	"\n" +
-	"\b_partial\"\xc6\x02\n" +
+	"\b_partial\"\xdf\x02\n" +
 	"\aAckItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12-\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04H\x00R\x0edeliveredSeqId\x88\x01\x01\x12#\n" +
@@ -4417,7 +4463,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"floorSeqId\x88\x01\x01\x12 \n" +
 	"\vparticipant\x18\x05 \x01(\bR\vparticipant\x12#\n" +
 	"\rbound_cursors\x18\x06 \x01(\bR\fboundCursors\x12'\n" +
-	"\x10main_read_seq_id\x18\a \x01(\x04R\rmainReadSeqIdB\x13\n" +
+	"\x10main_read_seq_id\x18\a \x01(\x04R\rmainReadSeqId\x12\x17\n" +
+	"\aas_user\x18\b \x01(\bR\x06asUserB\x13\n" +
 	"\x11_delivered_seq_idB\x0e\n" +
 	"\f_read_seq_idB\x0f\n" +
 	"\r_floor_seq_id\"\x06\n" +
@@ -4545,13 +4592,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\t_redactedB\r\n" +
 	"\v_supersededB\f\n" +
 	"\n" +
-	"_compacted\"\xd0\x01\n" +
+	"_compacted\"\xe9\x01\n" +
 	"\x06Revise\x12-\n" +
 	"\x05draft\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendR\x05draft\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x120\n" +
 	"\x11expected_revision\x18\x03 \x01(\x04H\x00R\x10expectedRevision\x88\x01\x01\x12\x16\n" +
 	"\x06redact\x18\x04 \x01(\bR\x06redact\x12 \n" +
-	"\vparticipant\x18\x05 \x01(\bR\vparticipantB\x14\n" +
+	"\vparticipant\x18\x05 \x01(\bR\vparticipant\x12\x17\n" +
+	"\aas_user\x18\x06 \x01(\bR\x06asUserB\x14\n" +
 	"\x12_expected_revision\".\n" +
 	"\vTrimChanges\x12\x1f\n" +
 	"\vfirst_index\x18\x01 \x01(\x04R\n" +
@@ -4587,7 +4635,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06search\x18\x04 \x01(\bR\x06search\"8\n" +
 	"\tReference\x12\x14\n" +
 	"\x05inbox\x18\x01 \x01(\x04R\x05inbox\x12\x15\n" +
-	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\"\xd0\x03\n" +
+	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\"\xe9\x03\n" +
 	"\fChangeAccess\x12\x16\n" +
 	"\x06action\x18\x01 \x01(\rR\x06action\x12\x18\n" +
 	"\asubject\x18\x02 \x01(\fR\asubject\x12\x14\n" +
@@ -4608,7 +4656,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
 	"author_key\x18\x0f \x01(\fR\tauthorKey\x12\x1b\n" +
 	"\twall_time\x18\x10 \x01(\x04R\bwallTime\x12\"\n" +
-	"\fparticipants\x18\x11 \x01(\bR\fparticipants\"\xd4\x01\n" +
+	"\fparticipants\x18\x11 \x01(\bR\fparticipants\x12\x17\n" +
+	"\aas_user\x18\x12 \x01(\bR\x06asUser\"\xd4\x01\n" +
 	"\x03Act\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\fR\tmessageId\x12\x10\n" +
@@ -4657,7 +4706,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rUpdateDialogs\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x121\n" +
 	"\x05items\x18\x02 \x03(\v2\x1b.tidemark.fsm.v1.DialogItemR\x05items\x12\x18\n" +
-	"\apartial\x18\x03 \x01(\bR\apartial\"\xf1\x05\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"\x8a\x06\n" +
 	"\n" +
 	"DialogItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x19\n" +
@@ -4679,7 +4728,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x12notification_level\x18\x0e \x01(\x04R\x11notificationLevel\x12B\n" +
 	"\x0efollow_threads\x18\x0f \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\rfollowThreads\x12@\n" +
 	"\rleave_threads\x18\x10 \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\fleaveThreads\x121\n" +
-	"\x15removed_before_seq_id\x18\x11 \x01(\x04R\x12removedBeforeSeqIdB\b\n" +
+	"\x15removed_before_seq_id\x18\x11 \x01(\x04R\x12removedBeforeSeqId\x12\x17\n" +
+	"\aas_user\x18\x12 \x01(\bR\x06asUserB\b\n" +
 	"\x06_mutedB\t\n" +
 	"\a_pinnedB\x10\n" +
 	"\x0e_marked_unread\"#\n" +

@@ -34,15 +34,23 @@ const (
 type DialogScope struct {
 	User   tidemark.Principal
 	Prefix string
-	// Allows reports whether the caller may see the user's cursor in a timeline. participant is about the user.
-	Allows func(id tidemark.TimelineID, participant bool) bool
-	// Rights is the same for two scopes only if Allows is.
+	// Binding says how far the caller may see the user's cursor in a timeline. It is nil if that is always Whole.
+	Binding func(tidemark.TimelineID) Binding
+	// Rights is the same for two scopes only if Binding is.
 	Rights string
 }
 
-// Shows reports whether the scope has the user's dialog in a timeline.
-func (s *DialogScope) Shows(id tidemark.TimelineID, participant bool) bool {
-	return id.HasDialogs() && id.SelectedBy(s.Prefix) && s.Allows(id, participant)
+// BindingIn returns the binding in a timeline.
+func (s *DialogScope) BindingIn(id tidemark.TimelineID) Binding {
+	if s.Binding == nil {
+		return Whole
+	}
+	return s.Binding(id)
+}
+
+// Covers reports whether the scope has the user's dialog in a timeline while the user takes part in it.
+func (s *DialogScope) Covers(id tidemark.TimelineID) bool {
+	return id.HasDialogs() && id.SelectedBy(s.Prefix) && s.BindingIn(id) != Never
 }
 
 // DialogPoint is a moment in the history of a user's dialogs. The zero value is before all of them.

@@ -1,13 +1,59 @@
 package query
 
-import "tidemark"
+import (
+	"fmt"
+	"strings"
+
+	"tidemark"
+)
+
+// Binding says how far a call's rights in a timeline depend on the participation of a user. Where they do, a participant
+// gets the timeline from its first SeqID on, and anybody else gets nothing. A greater binding allows no more.
+type Binding uint8
+
+const (
+	// Whole gives all of the timeline, whoever takes part. It is for services and operators.
+	Whole Binding = iota
+	// IfKnown depends on the participation if the user takes part, or was removed.
+	IfKnown
+	// InConversations depends on it if the timeline has ever had participants. It is for frontends.
+	InConversations
+	// AsParticipant always depends on it. It is for the user's own token.
+	AsParticipant
+	// Never gives nothing.
+	Never
+)
+
+// In returns what the binding means in a timeline. An inbox never has participants, which spares the look-ups.
+func (b Binding) In(id tidemark.TimelineID) Binding {
+	if (b == IfKnown || b == InConversations) && strings.HasPrefix(string(id), tidemark.InboxPrefix) {
+		return Whole
+	}
+	return b
+}
+
+// OwnerOf returns the user of an inbox, such as bob for inbox/bob and inbox/bob/phone, or "" for any other timeline.
+func OwnerOf(id tidemark.TimelineID) string {
+	name, isInbox := strings.CutPrefix(string(id), tidemark.InboxPrefix)
+	if !isInbox {
+		return ""
+	}
+	user, _, _ := strings.Cut(name, "/")
+	return tidemark.UserOf(user)
+}
+
+// ErrNamedOutsider refuses a call in the name of a user who does not take part in a conversation.
+var ErrNamedOutsider = fmt.Errorf("%w: the user whom the call names is no participant: add that user first",
+	tidemark.ErrPermissionDenied)
 
 // Viewer says what a caller's reads leave out. The zero value sees everything.
 type Viewer struct {
-	User tidemark.Principal
-	// Limited reports whether User may read a timeline only as its participant. It must not wait, and may be nil.
-	Limited func(tidemark.TimelineID) bool
-	// Rights is the same for two viewers only if Limited is. If it is empty, nothing is cached for the viewer.
+	// User is the user whom the call names if Named is set, and otherwise the caller.
+	User  tidemark.Principal
+	Named bool
+	// Binding returns the binding in a timeline. It must not wait, and is nil if that is always Whole.
+	Binding func(tidemark.TimelineID) Binding
+	// Rights is the same for two viewers only if Binding is. If it is empty, nothing is cached for the viewer.
 	Rights string
 	// Withholding is nil while expired content is removed on time.
 	Withholding *Withholding

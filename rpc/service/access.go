@@ -11,6 +11,7 @@ import (
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/failstop/pause"
+	"tidemark/internal/query"
 )
 
 // AccessChanged is the outcome of ChangeAccess.
@@ -46,6 +47,9 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 	}
 	if c.Grant.Verbs.Has(tidemark.VerbModerate) {
 		level = fsm.LevelModeration
+	}
+	if c.Grant.AsUser {
+		level = fsm.LevelViews
 	}
 	if err := s.levels.need(ctx, level); err != nil {
 		return changed, err
@@ -220,6 +224,8 @@ type CanRequest struct {
 	Principal tidemark.Principal
 	// Timeline is empty for the whole cluster.
 	Timeline tidemark.TimelineID
+	// Reader is the one that the principal would name in a read of the timeline. It may be empty.
+	Reader tidemark.ReaderID
 }
 
 // Decision says what a principal may do, and why.
@@ -246,6 +252,14 @@ func (s *Service) Decide(ctx context.Context, r CanRequest) (d Decision, err err
 			return d, err
 		}
 	}
+	if r.Reader != "" {
+		if r.Timeline == "" {
+			return d, tidemark.Invalid("reader", "goes with timeline only")
+		}
+		if err := r.Reader.Validate("reader"); err != nil {
+			return d, err
+		}
+	}
 	p, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, anybody)
 	if err != nil {
 		return d, err
@@ -262,9 +276,48 @@ func (s *Service) Decide(ctx context.Context, r CanRequest) (d Decision, err err
 	if r.Timeline == "" {
 		return Decision{Verbs: p.OnCluster()}, nil
 	}
-	d = Decision{Verbs: p.On(r.Timeline) &^ tidemark.ClusterVerbs, ParticipantVerbs: p.AsParticipant(r.Timeline)}
+	return s.guard.decide(p, r.Reader, r.Timeline)
+}
+
+// decide says what the permissions allow in a timeline to a call with a reader, which may be empty. Gateways and search
+// servers go by Verbs, so a verb that depends on a participation is never among them.
+func (g *guard) decide(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) (d Decision, err error) {
+	user := p.Principal()
+	if reader != "" {
+		user = tidemark.Principal(reader.User())
+	}
+	d.Verbs = p.On(id) &^ tidemark.ClusterVerbs
+	if user == p.Principal() {
+		d.ParticipantVerbs = p.AsParticipant(id)
+	}
+	if asUser := p.ForUsers().On(id) &^ p.On(id); asUser != 0 {
+		switch is, err := g.isConversation(id); {
+		case err != nil:
+			return d, err
+		case !is:
+			d.Verbs |= asUser
+		case reader != "":
+			d.ParticipantVerbs |= asParticipant(asUser)
+		}
+	}
+	const byReader = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAck | tidemark.VerbAckAny
+	if reader != "" && d.Verbs&byReader != 0 {
+		if known, err := g.limits(id, user, query.IfKnown); err != nil {
+			return d, err
+		} else if known {
+			d.Verbs, d.ParticipantVerbs = d.Verbs&^byReader, d.ParticipantVerbs|asParticipant(d.Verbs&byReader)
+		}
+	}
 	if d.ParticipantVerbs != 0 {
-		d.Participant, d.Conversation, err = s.store.Participant(r.Timeline, p.Principal())
+		d.Participant, d.Conversation, err = g.store.Participant(id, user)
 	}
 	return d, err
+}
+
+// asParticipant returns the verbs that a caller with some verbs has in the name of a participant.
+func asParticipant(verbs tidemark.Verbs) tidemark.Verbs {
+	if verbs.Has(tidemark.VerbAckAny) {
+		verbs |= tidemark.VerbAck
+	}
+	return verbs & tidemark.ParticipantVerbs
 }

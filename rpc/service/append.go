@@ -107,6 +107,9 @@ func (ap *appender) reachesSet(a *fsm.Append) bool {
 		return true
 	}
 	always, err := ap.store.AlwaysFansOut(a.Draft.Timeline)
+	if a.AsUser && !always && err == nil {
+		always, err = ap.guard.isConversation(a.Draft.Timeline)
+	}
 	ap.faults.checkCorrupt(err) // a stream may hand an error on late, or not at all
 	return always || err != nil
 }

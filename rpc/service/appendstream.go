@@ -228,7 +228,7 @@ func (a *appendStream) takeFanOut(received *StreamedAppend) bool {
 }
 
 func (r *StreamedAppend) command() []byte {
-	if r.Command != nil && !r.Append.Participant && !r.Append.BoundCursors { // authorization has changed those
+	if a := r.Append; r.Command != nil && !a.Participant && !a.BoundCursors && !a.AsUser { // authorization sets those
 		return r.Command
 	}
 	return r.Append.Encode()

@@ -76,21 +76,10 @@ func (g *guard) counted(ctx context.Context, err error) error {
 	return err
 }
 
-// sight returns the store for a call that needs one of the verbs. Where the permissions lack them, it shows only what
-// the caller may see as a participant. Pass its errors through refusal.
+// sight returns the store for a call that needs one of the verbs, shows no content and names no reader. Where the
+// permissions lack the verbs, it shows only what the caller may see as a participant. Pass its errors through refusal.
 func (g *guard) sight(ctx context.Context, p *access.Permissions, verbs tidemark.Verbs) query.Sight {
-	return g.history.sight(ctx, viewerOf(p, verbs))
-}
-
-// viewerOf returns nil for permissions that do not depend on participation.
-func viewerOf(p *access.Permissions, verbs tidemark.Verbs) *query.Viewer {
-	if !p.MayParticipate() {
-		return nil
-	}
-	return &query.Viewer{
-		User:    p.Principal(),
-		Limited: func(id tidemark.TimelineID) bool { return p.On(id)&verbs == 0 },
-	}
+	return g.history.sight(ctx, viewerOf(p.ForUsers(), verbs, ""))
 }
 
 // awaitAllowed is await for a read that needs a permission. It asks again after the wait, so the read obeys
@@ -147,7 +136,7 @@ func (g *guard) authorizeAcks(ctx context.Context, a *Ack) (failed []*tidemark.T
 		err := g.refusal(ctx, needCursor(p, a.Reader, item.Timeline))
 		switch denied, ok := errors.AsType[*tidemark.TimelineError](err); {
 		case err == nil:
-			item.Participant = p.On(item.Timeline)&(tidemark.VerbAck|tidemark.VerbAckAny) == 0
+			item.Participant, item.AsUser = bindCursor(p, a.Reader, item.Timeline)
 			item.BoundCursors = g.boundsCursors(ctx, p, item.Timeline)
 			allowed = append(allowed, item)
 		case ok && a.Partial:
@@ -213,19 +202,19 @@ func (g *guard) authorizeMember(ctx context.Context, id string) error {
 	return g.authorize(ctx, onCluster(tidemark.VerbMember))
 }
 
-// authorizeBeforeAck is authorize for a read that acknowledges first. It also refuses a timeline in which the caller is
-// no participant, because after the acknowledgement the call could only report an unknown outcome.
+// authorizeBeforeAck is authorize for a read that acknowledges first. It also refuses a timeline that is hidden from
+// the reader, because after the acknowledgement the call could only report an unknown outcome.
 func (g *guard) authorizeBeforeAck(
-	ctx context.Context, c *Consistency, allowed rule, timelines ...tidemark.TimelineID,
+	ctx context.Context, c *Consistency, allowed rule, reader tidemark.ReaderID, timelines ...tidemark.TimelineID,
 ) (*access.Permissions, error) {
 	p, err := g.permissions(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := g.refusal(ctx, allowed(p)); err != nil || !p.MayParticipate() {
+	if err := g.refusal(ctx, allowed(p)); err != nil {
 		return p, err
 	}
-	sight := g.sight(ctx, p, tidemark.VerbRead)
+	sight := g.history.stored(viewerOf(p, tidemark.VerbRead, reader))
 	return p, g.certainly(ctx, c, func() error { return sight.Sees(timelines) })
 }
 
@@ -260,18 +249,27 @@ func (g *guard) allows(ctx context.Context, allowed rule) bool {
 	return err == nil && allowed(p) == nil
 }
 
-// needWriter refuses the timelines in which the caller may append only as a participant, and is none who may write.
-func (g *guard) needWriter(p *access.Permissions, timelines []tidemark.TimelineID) error {
+// needWriter refuses the timelines in which the caller may append only as a participant, unless the sender's user is one
+// who may write.
+func (g *guard) needWriter(p *access.Permissions, sender string, timelines []tidemark.TimelineID) error {
+	user := tidemark.Principal(tidemark.UserOf(sender))
 	for _, id := range timelines {
 		if p.On(id).Has(tidemark.VerbAppend) {
 			continue
 		}
-		participant, _, err := g.store.Participant(id, p.Principal())
+		if onlyAsUser(p, tidemark.VerbAppend, id) {
+			if is, err := g.isConversation(id); err != nil {
+				return err
+			} else if !is {
+				continue
+			}
+		}
+		participant, _, err := g.store.Participant(id, user)
 		if err != nil {
 			return err
 		}
 		if participant.Role < tidemark.Writer {
-			refusal := lacks(tidemark.VerbAppend, "as a participant who may write")
+			refusal := lacks(tidemark.VerbAppend, "with a participant who may write as the sender")
 			return &tidemark.TimelineError{Timeline: id, Err: refusal}
 		}
 	}

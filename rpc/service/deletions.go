@@ -35,7 +35,7 @@ func (s *Service) ListKeptDeletions(ctx context.Context, r *ListParticipantsRequ
 		return list, errNoPageToken
 	}
 	_, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, func(p *access.Permissions) error {
-		return need(p, tidemark.VerbAckAny, r.Timeline)
+		return need(p.ForUsers(), tidemark.VerbAckAny, r.Timeline)
 	})
 	if err != nil {
 		return list, err

@@ -154,8 +154,11 @@ func (s *dialogScopes) of(user tidemark.Principal) query.DialogScope {
 		s.lastVerbs = verbs
 		s.last = query.DialogScope{
 			Prefix: s.prefix, Rights: fmt.Sprint(own) + p.Fingerprint(verbs, s.prefix),
-			Allows: func(id tidemark.TimelineID, participant bool) bool {
-				return p.On(id).Has(verbs) || own && participant && mayHave(p, id).Has(verbs)
+			Binding: func(id tidemark.TimelineID) query.Binding {
+				if !mayHaveFor(p, tidemark.ReaderID(user), id).Has(verbs) {
+					return query.Never
+				}
+				return bindingOf(p, tidemark.VerbRead, tidemark.ReaderID(user), id)
 			},
 		}
 	}

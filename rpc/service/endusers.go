@@ -30,6 +30,9 @@ func (g *guard) authorizeAppend(ctx context.Context, a *fsm.Append) error {
 	if err := g.refusal(ctx, appends(a)(p)); err != nil {
 		return err
 	}
+	if err := g.needPlain(ctx, p, a.FanOut.Inboxes); err != nil {
+		return err
+	}
 	a.BoundCursors = a.AdvanceSender && g.boundsCursors(ctx, p, a.Draft.Timeline)
 	return g.levels.admitAppend(ctx, a)
 }

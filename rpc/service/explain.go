@@ -49,16 +49,22 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	if err := r.validate(); err != nil {
 		return e, err
 	}
-	p, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, sees(r.Timeline, r.WithoutContent))
+	p, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, sees(r.Timeline, "", r.WithoutContent))
 	if err != nil {
 		return e, err
 	}
-	sight := s.guard.sight(forEnvelopes(ctx, r.WithoutContent), p, either(tidemark.VerbRead, r.WithoutContent))
+	// An operator keeps its own view, or it could not ask about a message that is hidden from the user.
+	var reader tidemark.ReaderID
+	if onlyAsUser(p, tidemark.VerbRead, r.Timeline) {
+		reader = tidemark.ReaderID(r.User)
+	}
+	sight := s.guard.history.sight(forEnvelopes(ctx, r.WithoutContent), viewerOfMessages(p, reader, r.WithoutContent))
 	if e.Explained, err = sight.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems); err != nil {
 		return e, s.guard.refusal(ctx, err)
 	}
 	e.Inboxes = slices.DeleteFunc(e.Inboxes, func(entry tidemark.InboxEntry) bool {
-		return p.On(entry.Inbox)&either(tidemark.VerbRead, r.WithoutContent) == 0
+		ofAnother := reader != "" && query.OwnerOf(entry.Inbox) != string(reader)
+		return ofAnother || p.ForUsers().On(entry.Inbox)&either(tidemark.VerbRead, r.WithoutContent) == 0
 	})
 	if r.WithoutContent {
 		e.Message, e.Head = envelopeOf(&e.Message), outlineOf(&e.Head)

@@ -58,7 +58,7 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	if err != nil {
 		return list, err
 	}
-	viewer := viewerOf(p, either(tidemark.VerbRead, r.Reader == ""))
+	viewer := viewerOfMessages(p, r.Reader, r.Reader == "")
 	if viewer != nil && r.ByActivity {
 		viewer.Rights = p.Fingerprint(tidemark.VerbRead, "")
 	}
@@ -90,7 +90,7 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	}
 	if err == nil && r.WithPreviews {
 		held := s.guard.history.hold(archive.HoldOptions{Whole: r.Timelines != nil}) // those have one page
-		err = held.again(ctx, viewerOf(p, tidemark.VerbRead), func(sight query.Sight) error {
+		err = held.again(ctx, viewerOf(p, tidemark.VerbRead, r.Reader), func(sight query.Sight) error {
 			return list.addPreviews(sight, r)
 		})
 	}

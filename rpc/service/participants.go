@@ -113,7 +113,7 @@ func setsParticipants(p *access.Permissions, c *fsm.SetParticipants, leaving boo
 	if err := needToWrite(p, verbs, "timeline", c.Timeline); err != nil || c.Message == nil {
 		return err
 	}
-	return appends(c.Message)(p)
+	return appends(c.Message)(p.ForUsers()) // its sender may be the user who leaves, or nobody
 }
 
 // ListParticipantsRequest asks for the participations of a User, or else the participants of a Timeline.
@@ -204,7 +204,7 @@ func (pg *pager) participations(
 		page.Applied = part.Applied
 		for _, one := range part.Participants {
 			after = one.Timeline
-			verbs := p.On(after)
+			verbs := p.ForUsers().On(after)
 			if user == p.Principal() {
 				verbs = mayHave(p, after)
 			}

@@ -55,7 +55,7 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if r.Ack == nil {
 		return s.pager.readPage(ctx, held, r)
 	}
-	p, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Timeline)
+	p, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Reader, r.Timeline)
 	if err != nil {
 		return page, err
 	}
@@ -133,9 +133,9 @@ func (pg *pager) pageOf(
 	ctx context.Context, held holding, p *access.Permissions, r *ReadRequest,
 ) (page Page, err error) {
 	if r.Tags != nil {
-		r.Tags.User = userOfCounts(p, r.Reader)
+		r.Tags.User = userOfCounts(p, r.Reader, r.Timeline)
 	}
-	viewer := viewerOf(p, either(tidemark.VerbRead, r.WithoutContent && r.Reader == ""))
+	viewer := viewerOfMessages(p, r.Reader, r.WithoutContent && r.Reader == "")
 	err = held.again(forEnvelopes(ctx, r.WithoutContent), viewer, func(sight query.Sight) (err error) {
 		page, err = pg.tryPage(ctx, sight, r)
 		return err
@@ -180,9 +180,11 @@ func (pg *pager) tryPage(ctx context.Context, sight query.Sight, r *ReadRequest)
 
 // GetRequest asks for one message, by its ID or else by its SeqID.
 type GetRequest struct {
-	Timeline    tidemark.TimelineID
-	ID          tidemark.MessageID
-	SeqID       tidemark.SeqID
+	Timeline tidemark.TimelineID
+	ID       tidemark.MessageID
+	SeqID    tidemark.SeqID
+	// Reader gives the call the view of its user. It may be empty.
+	Reader      tidemark.ReaderID
 	Consistency Consistency
 	// WithoutContent is as in ReadRequest.
 	WithoutContent bool
@@ -204,15 +206,18 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	} else {
 		err = check.SeqID("seq_id", r.SeqID)
 	}
+	if err == nil && r.Reader != "" {
+		err = r.Reader.Validate("reader")
+	}
 	if err != nil {
 		return m, err
 	}
-	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.Reader, r.WithoutContent))
 	if err != nil {
 		return m, err
 	}
 	var applied uint64
-	sight := s.guard.sight(forEnvelopes(ctx, r.WithoutContent), p, either(tidemark.VerbRead, r.WithoutContent))
+	sight := s.guard.history.sight(forEnvelopes(ctx, r.WithoutContent), viewerOfMessages(p, r.Reader, r.WithoutContent))
 	if r.ID != "" {
 		m.Message, applied, err = sight.GetByID(r.Timeline, r.ID)
 	} else {

@@ -18,7 +18,14 @@ func (s *Service) SetRecipients(
 	if err := command.Change.Validate(command.Timeline); err != nil {
 		return w, err
 	}
-	if err := s.guard.authorize(ctx, setsRecipients(command)); err != nil {
+	p, err := s.guard.permissions(ctx)
+	if err == nil {
+		err = s.guard.refusal(ctx, setsRecipients(command)(p))
+	}
+	if err == nil {
+		err = s.guard.needPlain(ctx, p, command.Change.Add)
+	}
+	if err != nil {
 		return w, err
 	}
 	if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {

@@ -41,7 +41,7 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 			w, err = proposeAct[fsm.ReviseResult](ctx, s.trail, command.Encode(), "moderate", detail)
 		} else if err = s.guard.authorizeTarget(ctx, command); err == nil {
 			w, err = propose[fsm.ReviseResult](ctx, s.proposer, command.Encode())
-		} else if command.Participant && tellsOfMessage(err) {
+		} else if (command.Participant || command.AsUser) && tellsOfMessage(err) {
 			w, err = s.refuseParticipant(ctx, *command, err)
 		}
 		if err == nil {

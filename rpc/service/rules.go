@@ -14,8 +14,8 @@ import (
 // This file says what each call needs; docs/reference/access.md has the same as a table. The rules look at the
 // request and the grants alone, never at the store, so a refusal tells nothing about what exists.
 //
-// A rule that a grant for participants can satisfy is only the first half of a decision. The store makes the second
-// half in the view that a call reads from (Service.sight), or the state machine in log order.
+// A rule that a participation can satisfy is only the first half of a decision. The store makes the second half in the
+// view that a call reads from, or the state machine in log order: see view.go.
 
 // rule returns nil if the permissions allow a call.
 type rule func(*access.Permissions) error
@@ -32,14 +32,9 @@ func need(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) e
 	return nil
 }
 
-// mayHave returns the verbs that the caller has on a timeline if it is a participant there.
-func mayHave(p *access.Permissions, id tidemark.TimelineID) tidemark.Verbs {
-	return p.On(id) | p.AsParticipant(id)
-}
-
-// needOrParticipate is need for a call that a grant for participants can allow.
+// needOrParticipate is need for a call without a reader that a participation can allow.
 func needOrParticipate(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) error {
-	return need(p, verbs&^p.AsParticipant(id), id)
+	return needFor(p, verbs, "", id)
 }
 
 // onlyAsParticipant reports whether the caller can have the verbs on a timeline, but only as a participant.
@@ -86,17 +81,17 @@ func reads(id tidemark.TimelineID) rule {
 }
 
 // sees is reads for a call that may ask for no content.
-func sees(id tidemark.TimelineID, withoutContent bool) rule {
+func sees(id tidemark.TimelineID, reader tidemark.ReaderID, withoutContent bool) rule {
 	return func(p *access.Permissions) error {
 		if p.On(id)&either(tidemark.VerbRead, withoutContent) != 0 {
 			return nil
 		}
-		return needOrParticipate(p, tidemark.VerbRead, id)
+		return needFor(p, tidemark.VerbRead, reader, id)
 	}
 }
 
-func follows(id tidemark.TimelineID) rule {
-	return func(p *access.Permissions) error { return needOrParticipate(p, tidemark.VerbTail, id) }
+func follows(id tidemark.TimelineID, reader tidemark.ReaderID) rule {
+	return func(p *access.Permissions) error { return needFor(p, tidemark.VerbTail, reader, id) }
 }
 
 func writes(verb tidemark.Verbs, id tidemark.TimelineID) rule {
@@ -133,7 +128,7 @@ func toRead(p *access.Permissions, reader tidemark.ReaderID) tidemark.Verbs {
 
 // needCursor is the rule for moving or removing the cursor of a reader.
 func needCursor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) error {
-	if p.Principal().Owns(string(reader)) && !p.On(id).Has(tidemark.VerbAckAny) {
+	if p = p.ForUsers(); p.Principal().Owns(string(reader)) && !p.On(id).Has(tidemark.VerbAckAny) {
 		return needOrParticipate(p, tidemark.VerbAck, id)
 	}
 	return need(p, tidemark.VerbAckAny, id)
@@ -155,10 +150,10 @@ func needSender(p *access.Permissions, sender string, id tidemark.TimelineID) er
 func isInbox(id tidemark.TimelineID) bool { return strings.HasPrefix(string(id), tidemark.InboxPrefix) }
 
 // needInboxes is the rule for making timelines receive references to messages of a sender. A recipient set gets
-// those of any sender, for which "" stands.
+// those of any sender, for which "" stands. guard.needPlain makes the second half of the decision.
 func needInboxes(p *access.Permissions, field string, inboxes []tidemark.TimelineID, sender string) error {
 	for _, inbox := range inboxes {
-		err := needToWrite(p, tidemark.VerbAppend, field, inbox)
+		err := needToWrite(p.ForUsers(), tidemark.VerbAppend, field, inbox)
 		if err == nil && !isInbox(inbox) {
 			err = needSender(p, sender, inbox)
 		}
@@ -178,10 +173,15 @@ func needToEditIn(p *access.Permissions, listed []tidemark.TimelineID, sender st
 	return needInboxes(p, "seq_id", listed, sender)
 }
 
-// appends marks an append that only a participant may make, and has it fan out to the recipient set.
+// appends marks an append that only a participant may make, and has it fan out to the recipient set. It also marks one
+// that the caller may make only as its sender.
 func appends(a *fsm.Append) rule {
 	return func(p *access.Permissions) error {
 		d := &a.Draft
+		if a.AsUser = onlyAsUser(p, tidemark.VerbAppend, d.Timeline); a.AdvanceSender && !a.AsUser {
+			_, a.AsUser = bindCursor(p, tidemark.ReaderID(d.Sender), d.Timeline)
+		}
+		p = p.ForUsers()
 		verbs := tidemark.VerbAppend
 		if a.AdvanceSender && !p.On(d.Timeline).Has(tidemark.VerbAckAny) {
 			verbs |= tidemark.VerbAck
@@ -228,6 +228,7 @@ func needOwnSender(p *access.Permissions, verbs tidemark.Verbs, sender string, i
 // the message that it changes.
 func revises(c *fsm.Revise) rule {
 	return func(p *access.Permissions) error {
+		c.AsUser, p = onlyAsUser(p, tidemark.VerbRevise, c.Draft.Timeline), p.ForUsers()
 		if c.Participant = onlyAsParticipant(p, tidemark.VerbRevise, c.Draft.Timeline); c.Participant {
 			return needOwnSender(p, tidemark.VerbRevise, c.Draft.Sender, c.Draft.Timeline)
 		}
@@ -286,13 +287,13 @@ func followsChanges(prefix string, withoutContent bool) rule {
 
 func (r *ReadRequest) allowed(p *access.Permissions) error {
 	if r.Reader == "" {
-		return sees(r.Timeline, r.WithoutContent)(p)
+		return sees(r.Timeline, "", r.WithoutContent)(p)
 	}
-	return needOrParticipate(p, toRead(p, r.Reader), r.Timeline)
+	return needFor(p, toRead(p, r.Reader), r.Reader, r.Timeline)
 }
 
 func (r *CountTagsRequest) allowed(p *access.Permissions) error {
-	return needOrParticipate(p, toRead(p, r.Reader), r.Timeline)
+	return needFor(p, toRead(p, r.Reader), r.Reader, r.Timeline)
 }
 
 func (r *SyncRequest) allowed(p *access.Permissions) error {
@@ -300,7 +301,7 @@ func (r *SyncRequest) allowed(p *access.Permissions) error {
 		return needReader(p, r.Reader)
 	}
 	for i := range r.Positions {
-		if err := needOrParticipate(p, toRead(p, r.Reader), r.Positions[i].Timeline); err != nil {
+		if err := needFor(p, toRead(p, r.Reader), r.Reader, r.Positions[i].Timeline); err != nil {
 			return err
 		}
 	}
@@ -313,7 +314,7 @@ func (r *ListRecipientsRequest) allowed(p *access.Permissions) error {
 
 func (r *ListCursorsRequest) allowed(p *access.Permissions) error {
 	if r.Reader == "" {
-		return sees(r.Timeline, true)(p)
+		return sees(r.Timeline, "", true)(p)
 	}
 	return needReader(p, r.Reader)
 }
@@ -336,6 +337,7 @@ func needReader(p *access.Permissions, reader tidemark.ReaderID) error {
 }
 
 func (s *Signal) allowed(p *access.Permissions) error {
+	p = p.ForUsers()
 	for _, id := range s.Timelines {
 		if onlyAsParticipant(p, tidemark.VerbAppend, id) {
 			if err := needOwnSender(p, tidemark.VerbAppend, s.Sender, id); err != nil {

@@ -44,10 +44,12 @@ func (s *Service) AdmitSignal(ctx context.Context, signal *Signal) error {
 		p = present
 		return signal.allowed(p)
 	})
-	if err != nil || !p.MayParticipate() {
+	if err != nil {
 		return err
 	}
-	return s.guard.certainly(ctx, &Consistency{}, func() error { return s.guard.needWriter(p, signal.Timelines) })
+	return s.guard.certainly(ctx, &Consistency{}, func() error {
+		return s.guard.needWriter(p, signal.Sender, signal.Timelines)
+	})
 }
 
 // StreamingUser returns the caller that streams text into some timelines, or "" if it is a bot in all of them or

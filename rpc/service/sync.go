@@ -60,7 +60,7 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	for i := range r.Positions {
 		timelines[i] = r.Positions[i].Timeline
 	}
-	p, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, timelines...)
+	p, err := s.guard.authorizeBeforeAck(ctx, &r.Consistency, r.allowed, r.Reader, timelines...)
 	if err != nil {
 		return page, err
 	}
@@ -116,7 +116,8 @@ func (pg *pager) failDiverged(
 		}
 	}
 	left := r.Acks.Items[:0]
-	held, viewer := pg.guard.history.hold(archive.HoldOptions{Whole: true, Brief: true}), viewerOf(p, tidemark.VerbRead)
+	held := pg.guard.history.hold(archive.HoldOptions{Whole: true, Brief: true})
+	viewer := viewerOf(p, tidemark.VerbRead, r.Reader)
 	for _, item := range r.Acks.Items {
 		held.forget()
 		err := held.again(ctx, viewer, func(sight query.Sight) error {
@@ -187,7 +188,7 @@ func (pg *pager) readSync(ctx context.Context, held holding, r *SyncRequest) (pa
 func (pg *pager) syncPageOf(
 	ctx context.Context, held holding, p *access.Permissions, r *SyncRequest,
 ) (page SyncPage, err error) {
-	err = held.again(ctx, viewerOf(p, tidemark.VerbRead), func(sight query.Sight) (err error) {
+	err = held.again(ctx, viewerOf(p, tidemark.VerbRead, r.Reader), func(sight query.Sight) (err error) {
 		page, err = pg.trySync(ctx, sight, p, *r)
 		return err
 	})

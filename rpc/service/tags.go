@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"tidemark"
@@ -34,8 +35,9 @@ func (s *Service) CountTags(ctx context.Context, r *CountTagsRequest) (counts Ta
 	if err != nil {
 		return counts, err
 	}
-	r.User = userOfCounts(p, r.Reader)
-	if counts.TagCounts, err = s.guard.sight(ctx, p, tidemark.VerbRead).CountTags(&r.TagQuery); err != nil {
+	r.User = userOfCounts(p, r.Reader, r.Timeline)
+	sight := s.guard.history.sight(ctx, viewerOf(p, tidemark.VerbRead, r.Reader))
+	if counts.TagCounts, err = sight.CountTags(&r.TagQuery); err != nil {
 		return counts, s.guard.refusal(ctx, err)
 	}
 	counts.Shown = s.gate.shown(&r.Consistency, counts.Applied, age)
@@ -43,11 +45,8 @@ func (s *Service) CountTags(ctx context.Context, r *CountTagsRequest) (counts Ta
 }
 
 // userOfCounts returns whose reactions and marks an answer has.
-func userOfCounts(p *access.Permissions, reader tidemark.ReaderID) tidemark.Principal {
-	if reader == "" {
-		return p.Principal()
-	}
-	return tidemark.Principal(reader.User())
+func userOfCounts(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) tidemark.Principal {
+	return tidemark.Principal(cmp.Or(reader.User(), query.OwnerOf(id), string(p.Principal())))
 }
 
 func (r *CountTagsRequest) validate() error {

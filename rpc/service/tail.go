@@ -79,16 +79,16 @@ func (g tailGuard) Permissions(ctx context.Context) (*access.Permissions, error)
 	return g.guard.permissions(ctx)
 }
 
-func (g tailGuard) MayFollow(p *access.Permissions, id tidemark.TimelineID) bool {
-	return mayHave(p, id).Has(tidemark.VerbTail)
+func (g tailGuard) Binding(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) query.Binding {
+	return bindingOf(p, tidemark.VerbTail, reader, id)
 }
 
-func (g tailGuard) Authorize(ctx context.Context, id tidemark.TimelineID) error {
-	return g.guard.authorize(ctx, follows(id))
+func (g tailGuard) Authorize(ctx context.Context, reader tidemark.ReaderID, id tidemark.TimelineID) error {
+	return g.guard.authorize(ctx, follows(id, reader))
 }
 
-func (g tailGuard) Sight(ctx context.Context, p *access.Permissions) query.Sight {
-	return g.guard.history.hold(archive.HoldOptions{}).atHand(ctx, viewerOf(p, tidemark.VerbTail))
+func (g tailGuard) Sight(ctx context.Context, p *access.Permissions, reader tidemark.ReaderID) query.Sight {
+	return g.guard.history.hold(archive.HoldOptions{}).atHand(ctx, viewerOf(p, tidemark.VerbTail, reader))
 }
 
 func (g tailGuard) Withholds() bool                              { return g.guard.history.expiry.isLate() }
@@ -129,8 +129,8 @@ type tailHolding struct {
 	fetches *semaphore.Weighted
 }
 
-func (h tailHolding) Sight(ctx context.Context, p *access.Permissions) query.Sight {
-	return h.held.atHand(ctx, viewerOf(p, tidemark.VerbTail))
+func (h tailHolding) Sight(ctx context.Context, p *access.Permissions, reader tidemark.ReaderID) query.Sight {
+	return h.held.atHand(ctx, viewerOf(p, tidemark.VerbTail, reader))
 }
 
 func (h tailHolding) Fetch(ctx context.Context, run *query.Run) error {

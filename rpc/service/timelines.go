@@ -27,7 +27,7 @@ func (s *Service) GetTimeline(ctx context.Context, r GetTimelineRequest) (t Time
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return t, err
 	}
-	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.WithoutContent))
+	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, "", r.WithoutContent))
 	if err != nil {
 		return t, err
 	}
@@ -97,7 +97,7 @@ func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (l
 		return list, err
 	}
 	verbs := either(tidemark.VerbRead, r.WithoutContent)
-	visible := visibleTimelines{s.store, s.guard.sight(ctx, p, verbs), p, verbs, r.Prefix}
+	visible := visibleTimelines{s.store, s.guard.sight(ctx, p, verbs), p.ForUsers(), verbs, r.Prefix}
 	var applied uint64
 	if r.CountOnly {
 		list.Count, applied, err = visible.count(ctx)

@@ -32,11 +32,15 @@ func (p *Permissions) Exceptions(verbs tidemark.Verbs, prefix string) []byte {
 	return sum[:16]
 }
 
-// Fingerprint is the same for two permissions only if they allow the verbs on the same timelines with a prefix, both
-// outright and to a participant. It is never empty.
+// Fingerprint is the same for two permissions only if they allow the verbs on the same timelines with a prefix:
+// outright, as the named user, and to a participant. It is never empty.
 func (p *Permissions) Fingerprint(verbs tidemark.Verbs, prefix string) string {
 	outright := p.Exceptions(verbs, prefix)
 	b := append([]byte{byte(len(outright))}, outright...)
+	if p.forUsers != nil {
+		wider := p.forUsers.Exceptions(verbs, prefix)
+		b = append(append(b, '=', byte(len(wider))), wider...)
+	}
 	if p.asParticipant != nil {
 		b = append(append(b, '+'), p.asParticipant.Exceptions(verbs, prefix)...)
 	}

@@ -23,6 +23,8 @@ type Permissions struct {
 	somewhere tidemark.Verbs
 	// asParticipant has the grants for participants, with all denials. It is nil if there is no such grant.
 	asParticipant *Permissions
+	// forUsers also has the grants that hold as the named user. It is nil if there is no such grant.
+	forUsers *Permissions
 	// onUsers has the grants with one of tidemark.UserVerbs. No other field has these verbs.
 	onUsers []*tidemark.Grant
 }
@@ -45,26 +47,37 @@ var (
 
 // Permissions collects the grants that apply to a principal, and further ones.
 func (r *Rules) Permissions(principal tidemark.Principal, further ...tidemark.Grant) *Permissions {
-	p := &Permissions{principal: principal, scopes: make(map[string]scope)}
-	var conditional, denials []*tidemark.Grant
+	var ordinary, conditional, asUser, denials []*tidemark.Grant
 	for grant := range r.GrantsOf(principal) {
-		if grant.Participants {
+		switch {
+		case grant.Participants:
 			conditional = append(conditional, grant)
-			continue
-		}
-		if grant.Deny {
+		case grant.AsUser:
+			asUser = append(asUser, grant)
+		case grant.Deny:
 			denials = append(denials, grant)
-		}
-		p.add(grant)
-	}
-	if len(conditional) > 0 {
-		p.asParticipant = &Permissions{principal: principal, scopes: make(map[string]scope)}
-		for _, grant := range slices.Concat(conditional, denials) {
-			p.asParticipant.add(grant)
+		default:
+			ordinary = append(ordinary, grant)
 		}
 	}
 	for i := range further {
-		p.add(&further[i])
+		ordinary = append(ordinary, &further[i])
+	}
+	p := collect(principal, ordinary, denials)
+	if len(conditional) > 0 {
+		p.asParticipant = collect(principal, conditional, denials)
+	}
+	if len(asUser) > 0 {
+		p.forUsers = collect(principal, slices.Concat(ordinary, asUser), denials)
+		p.forUsers.asParticipant, p.somewhere = p.asParticipant, p.forUsers.somewhere
+	}
+	return p
+}
+
+func collect(principal tidemark.Principal, grants, denials []*tidemark.Grant) *Permissions {
+	p := &Permissions{principal: principal, scopes: make(map[string]scope)}
+	for _, grant := range slices.Concat(grants, denials) {
+		p.add(grant)
 	}
 	if p.everywhere.verbs().Has(tidemark.VerbAdmin) {
 		p.everywhere.allow |= tidemark.AllVerbs
@@ -122,6 +135,11 @@ func (p *Permissions) OnCluster() tidemark.Verbs { return p.everywhere.verbs() }
 
 // Somewhere returns the verbs that may be allowed on some timeline.
 func (p *Permissions) Somewhere() tidemark.Verbs { return p.somewhere &^ p.everywhere.deny }
+
+// ForUsers returns the permissions in which the grants that hold as the named user count as ordinary ones, or p if there
+// are none. In a conversation such a grant allows only what the named user may do. This package does not know that, so
+// only Somewhere and Fingerprint count these grants otherwise.
+func (p *Permissions) ForUsers() *Permissions { return cmp.Or(p.forUsers, p) }
 
 // MayParticipate reports whether a grant for participants applies to the principal anywhere.
 func (p *Permissions) MayParticipate() bool { return p.asParticipant != nil }

@@ -36,7 +36,7 @@ const separator = "\x00"
 
 // NameOf returns the name that identifies a record. Records are stored and listed by it.
 //
-//	g  subject 0x00  scope 0x00  '0' + (1 if exact) + (2 if deny) + (4 if for participants)
+//	g  subject 0x00  scope 0x00  '0' + (1 if exact) + (2 if deny) + (4 if for participants) + (8 if as the named user)
 //	k  name of the key 0x00
 //	n  principal 0x00
 //	r  principal 0x00  role
@@ -52,6 +52,9 @@ func NameOf(r tidemark.AccessRecord) string {
 		}
 		if r.Grant.Participants {
 			flags += 4
+		}
+		if r.Grant.AsUser {
+			flags += 8
 		}
 		return Prefix(Grants, string(r.Grant.Subject)) + r.Grant.Scope + separator + string(flags)
 	case r.Key != nil:

@@ -96,7 +96,7 @@ func (p partial) Blocks(user tidemark.Principal) (blocks tidemark.Blocks, applie
 	if p.Level() < fsm.LevelBlocks {
 		return blocks, 0, nil
 	}
-	none := query.DialogScope{User: user, Rights: "none", Allows: func(tidemark.TimelineID, bool) bool { return false }}
+	none := query.DialogScope{User: user, Rights: "none", Binding: query.Never.In}
 	page, err := p.SyncDialogs(&query.DialogQuery{DialogScope: none, Limit: 1}, query.DialogSync{})
 	if err != nil || page.Blocks != 0 {
 		return blocks, 0, errors.Join(ErrPartial, err)

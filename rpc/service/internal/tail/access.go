@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"tidemark"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/rpc/service/internal/check"
 )
@@ -20,16 +21,16 @@ func (t *tailStream) reauthorize() error {
 	var denied, limited []*subscription
 	t.mu.Lock()
 	for _, s := range t.subscriptions {
-		switch id := s.topic.timeline; {
-		case !t.server.Guard.MayFollow(p, id):
+		switch binding := t.bindingOf(s, p); {
+		case binding == query.Never:
 			denied = append(denied, s)
-		case before != nil && before.On(id).Has(tidemark.VerbTail) && !p.On(id).Has(tidemark.VerbTail):
+		case before != nil && binding > t.bindingOf(s, before):
 			limited = append(limited, s)
 		}
 	}
 	t.mu.Unlock()
 	for _, s := range limited {
-		t.ready(s) // its turn finds out whether the caller is a participant
+		t.ready(s) // its turn finds out whether its user is a participant
 	}
 	for _, s := range denied {
 		if _, err := t.stillAllowed(s); err != nil {
@@ -49,7 +50,7 @@ func (t *tailStream) readAllowed(
 	if err != nil {
 		return query.Page{}, nil, err
 	}
-	sight := see(t.ctx, before)
+	sight := see(t.ctx, before, s.reader)
 	page, err := t.readPage(sight, s, limit, memory)
 	if errors.Is(err, tidemark.ErrPermissionDenied) {
 		// This node may not have applied the join yet.
@@ -69,17 +70,20 @@ func (t *tailStream) readAllowed(
 	if err != nil {
 		return page, nil, err
 	}
-	readWhole := !before.MayParticipate() || before.On(s.topic.timeline).Has(tidemark.VerbTail)
-	if after != before && readWhole && !after.On(s.topic.timeline).Has(tidemark.VerbTail) {
+	if after != before && t.bindingOf(s, after) > t.bindingOf(s, before) {
 		t.ready(s) // it is allowed only to a participant now
 		return page, nil, nil
 	}
 	return page, sight, nil
 }
 
+func (t *tailStream) bindingOf(s *subscription, p *access.Permissions) query.Binding {
+	return t.server.Guard.Binding(p, s.reader, s.topic.timeline)
+}
+
 // stillAllowed ends a subscription that the caller may not have. An error ends the stream.
 func (t *tailStream) stillAllowed(s *subscription) (bool, error) {
-	err := t.server.Guard.Authorize(t.ctx, s.topic.timeline)
+	err := t.server.Guard.Authorize(t.ctx, s.reader, s.topic.timeline)
 	switch {
 	case err == nil:
 		return true, nil

@@ -58,6 +58,8 @@ type TailSubscription struct {
 	// Tag names the subscription in events.
 	Tag      uint64
 	Timeline tidemark.TimelineID
+	// Reader gives the subscription the view of its user. It may be empty.
+	Reader tidemark.ReaderID
 	// After is the last SeqId that the client has. Newest begins after the last entry instead.
 	After  tidemark.SeqID
 	Newest bool

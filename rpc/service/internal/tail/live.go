@@ -87,7 +87,7 @@ func (t *tailStream) needsNoStore(s *subscription) bool {
 		return false
 	}
 	p, err := t.server.Guard.Permissions(t.ctx)
-	return err == nil && p.On(s.topic.timeline).Has(tidemark.VerbTail) && !t.server.Guard.Withholds()
+	return err == nil && t.bindingOf(s, p) == query.Whole && !t.server.Guard.Withholds()
 }
 
 // maxExpansion bounds how much larger a response becomes when its client gives each entry its content.

@@ -95,7 +95,7 @@ func (t *tailStream) retryLater(s *subscription) {
 }
 
 // seer returns the store as a tail with the permissions sees it.
-type seer func(context.Context, *access.Permissions) query.Sight
+type seer func(context.Context, *access.Permissions, tidemark.ReaderID) query.Sight
 
 // await has a subscription wait for a run, or ends it if the run is damaged. f is its fetch, or nil.
 func (t *tailStream) await(s *subscription, f *fetch, run *query.Run, response *batch) {

@@ -13,6 +13,7 @@ type subscription struct {
 	stream *tailStream
 	topic  *topic
 	tag    uint64
+	reader tidemark.ReaderID
 	// position is the SeqID that was sent last. It belongs to the sender.
 	position tidemark.SeqID
 	// newest is the last entry of the timeline when the subscription was last live. It belongs to the sender.

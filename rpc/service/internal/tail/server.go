@@ -51,13 +51,14 @@ type Store interface {
 type Guard interface {
 	// Permissions returns what the caller may do now. The pointer changes when they do.
 	Permissions(ctx context.Context) (*access.Permissions, error)
-	// MayFollow reports whether the permissions allow a tail of the timeline, if only to a participant.
-	MayFollow(p *access.Permissions, id tidemark.TimelineID) bool
+	// Binding says how far a tail of the timeline with the permissions depends on a participation. Here and below, the
+	// reader may be empty.
+	Binding(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) query.Binding
 	// Authorize returns why the caller may not follow the timeline now, or nil. It counts a refusal.
-	Authorize(ctx context.Context, id tidemark.TimelineID) error
+	Authorize(ctx context.Context, reader tidemark.ReaderID, id tidemark.TimelineID) error
 	// Sight returns the store as a tail with the permissions sees it. It never waits for the archive: a page ends
 	// before a run that is not at hand, and a read that has nothing without it returns a *query.ArchivedError.
-	Sight(ctx context.Context, p *access.Permissions) query.Sight
+	Sight(ctx context.Context, p *access.Permissions, reader tidemark.ReaderID) query.Sight
 	// Withholds reports whether a sight may hide expired content now.
 	Withholds() bool
 	// Counted counts a refusal by a sight, and returns it.
@@ -85,7 +86,7 @@ type Holding interface {
 	// Fetch adds a run, unless it is gone. It gives up after some seconds.
 	Fetch(context.Context, *query.Run) error
 	// Sight is Guard.Sight with those runs.
-	Sight(ctx context.Context, p *access.Permissions) query.Sight
+	Sight(ctx context.Context, p *access.Permissions, reader tidemark.ReaderID) query.Sight
 }
 
 // Run wakes the subscriptions whose timelines change, until stop is closed. Call it once.

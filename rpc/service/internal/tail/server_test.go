@@ -65,13 +65,12 @@ func onBench(t *testing.T, test func(*testing.T, *bench)) {
 	})
 }
 
-func (b *bench) ReadIndex(context.Context) (uint64, error)              { return b.committed.Load(), nil }
-func (b *bench) Staleness() time.Duration                               { return 0 }
-func (b *bench) Sight(context.Context, *access.Permissions) query.Sight { return b.store }
-func (b *bench) Counted(_ context.Context, err error) error             { return err }
-func (b *bench) Rechecks() <-chan time.Time                             { return time.Tick(recheck) }
-func (b *bench) RefuseSubscription(int64) error                         { return tidemark.ErrOverloaded }
-func (b *bench) Withholds() bool                                        { return b.withholds.Load() }
+func (b *bench) ReadIndex(context.Context) (uint64, error)  { return b.committed.Load(), nil }
+func (b *bench) Staleness() time.Duration                   { return 0 }
+func (b *bench) Counted(_ context.Context, err error) error { return err }
+func (b *bench) Rechecks() <-chan time.Time                 { return time.Tick(recheck) }
+func (b *bench) RefuseSubscription(int64) error             { return tidemark.ErrOverloaded }
+func (b *bench) Withholds() bool                            { return b.withholds.Load() }
 
 func (b *bench) WaitPage(context.Context, int64) (func(), error) {
 	b.reads.Add(1)
@@ -82,12 +81,19 @@ func (b *bench) Permissions(context.Context) (*access.Permissions, error) {
 	return b.permissions.Load(), nil
 }
 
-func (b *bench) MayFollow(p *access.Permissions, id tidemark.TimelineID) bool {
-	return p.On(id).Has(tidemark.VerbTail)
+func (b *bench) Sight(context.Context, *access.Permissions, tidemark.ReaderID) query.Sight {
+	return b.store
 }
 
-func (b *bench) Authorize(_ context.Context, id tidemark.TimelineID) error {
-	if !b.MayFollow(b.permissions.Load(), id) {
+func (b *bench) Binding(p *access.Permissions, _ tidemark.ReaderID, id tidemark.TimelineID) query.Binding {
+	if p.On(id).Has(tidemark.VerbTail) {
+		return query.Whole
+	}
+	return query.Never
+}
+
+func (b *bench) Authorize(_ context.Context, reader tidemark.ReaderID, id tidemark.TimelineID) error {
+	if b.Binding(b.permissions.Load(), reader, id) == query.Never {
 		return tidemark.ErrPermissionDenied
 	}
 	return nil

@@ -189,7 +189,8 @@ func (t *tailStream) take(request *TailRequest) error {
 		asked := &request.Subscribe[i]
 		err := asked.validate()
 		if err == nil {
-			if err = t.server.Guard.Authorize(t.ctx, asked.Timeline); err != nil && !check.IsFinal(err) {
+			err = t.server.Guard.Authorize(t.ctx, asked.Reader, asked.Timeline)
+			if err != nil && !check.IsFinal(err) {
 				return err
 			}
 		}
@@ -257,7 +258,7 @@ func (t *tailStream) note(event TailEvent) {
 
 func (t *tailStream) subscribe(asked *TailSubscription) error {
 	s := &subscription{
-		stream: t, tag: asked.Tag, priority: asked.Priority, notifyOnly: asked.NotifyOnly,
+		stream: t, tag: asked.Tag, reader: asked.Reader, priority: asked.Priority, notifyOnly: asked.NotifyOnly,
 		position: asked.After, fromNewest: asked.Newest, known: asked.Digests,
 	}
 	plantedTailSkip(s)
@@ -295,6 +296,11 @@ func (asked *TailSubscription) validate() error {
 	}
 	if asked.Err != nil {
 		return asked.Err
+	}
+	if asked.Reader != "" {
+		if err := asked.Reader.Validate("reader"); err != nil {
+			return err
+		}
 	}
 	if asked.Priority >= priorities {
 		return tidemark.Invalid("priority", "is %d; it must be less than %d", asked.Priority, priorities)
