@@ -35,6 +35,9 @@ func New(o Options) (s *Server, err error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
+	if o.ChannelPosts == hook.ChannelsTopic { // no other event says that the posts of a deleted channel are gone
+		o.Events = append(slices.Clone(o.Events), hook.TypeDeleted)
+	}
 	o.Events = slices.Compact(slices.Sorted(slices.Values(o.Events)))
 	s = &Server{Link: &delivery.Link{Options: &o, Logger: o.Logger.With("hook", o.Name)}}
 	s.setReady(errors.New("the server has not reached the cluster yet"))

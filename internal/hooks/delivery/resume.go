@@ -19,7 +19,7 @@ func typesOf(stream string, events []string, imported bool) (types []string) {
 		return nil
 	}
 	for _, kind := range []string{hook.TypeMessage, hook.TypeRevision, hook.TypeDeleted, hook.TypeParticipants} {
-		if slices.Contains(events, kind) {
+		if hook.Selects(events, kind) {
 			types = append(types, kind)
 		}
 	}

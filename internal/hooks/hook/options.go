@@ -217,7 +217,20 @@ func (o *Options) checkNotifications() error {
 
 // Wants reports whether the hook has selected one of the types.
 func (o *Options) Wants(events ...string) bool {
-	return slices.ContainsFunc(events, func(event string) bool { return slices.Contains(o.Events, event) })
+	return slices.ContainsFunc(events, func(event string) bool { return Selects(o.Events, event) })
+}
+
+// Selects reports whether a selection of types has one of them. A hook that gets a text also gets its removal.
+func Selects(selection []string, event string) bool {
+	switch {
+	case slices.Contains(selection, event):
+		return true
+	case event == TypeRevision:
+		return Selects(selection, TypeMessage)
+	case event == TypeDeleted:
+		return Selects(selection, TypeRevision)
+	}
+	return false
 }
 
 // WantsChanges reports whether the hook has StreamChanges.
