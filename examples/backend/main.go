@@ -171,6 +171,7 @@ func handle(handler func(context.Context, request) (any, error)) http.HandlerFun
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Cache-Control", "no-store") // a message may be recalled
 		if err := json.NewEncoder(w).Encode(answer); err != nil {
 			log.Print(err)
 		}

@@ -8,10 +8,8 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -23,10 +21,6 @@ const (
 	// positionHeader and lastSeqIDHeader have what a page leaves out of its body.
 	positionHeader  = "Tidemark-Position"
 	lastSeqIDHeader = "Tidemark-Last-Seq-Id"
-
-	// closedPageAge is how long a client may show a closed page without asking again. It is short, because a
-	// message on it can still be edited or redacted.
-	closedPageAge = time.Minute
 )
 
 // PayloadTypes are the content types of a body that is the payload itself.
@@ -106,8 +100,6 @@ func (d *Door) servePage(x *exchange) error {
 	header.Set(positionHeader, base64.RawURLEncoding.EncodeToString(reply.GetPosition()))
 	header.Set(lastSeqIDHeader, strconv.FormatUint(reply.GetTimeline().GetLastSeqId(), 10))
 	header.Set("ETag", etagOf(reply, body))
-	header.Add("Vary", "Authorization, Cookie")
-	header.Set("Cache-Control", cacheControl(request, reply))
 	if reply.GetHasMore() {
 		header.Set("Link", fmt.Sprintf(`<%s>; rel="next"`, x.nextPage(request, reply)))
 	}
@@ -118,20 +110,6 @@ func (d *Door) servePage(x *exchange) error {
 		write(x.w, http.StatusOK, jsonType, append(body, '\n'))
 	}
 	return nil
-}
-
-func cacheControl(request *pb.ReadRequest, page *pb.ReadResponse) string {
-	switch {
-	case slices.ContainsFunc(page.GetMessages(), hasTimedText): // a cache keeps even a stale page on its disk
-		return "no-store"
-	case isClosed(request, page):
-		return fmt.Sprintf("private, max-age=%.0f", closedPageAge.Seconds())
-	}
-	return "private, no-cache"
-}
-
-func hasTimedText(m *pb.Message) bool {
-	return m.GetExpiresAt() != nil && !m.GetRevision().GetRedacted() && !m.GetRevises().GetRedacted()
 }
 
 // etagOf returns the digest of the page's last message, and a hash of the body. The digest alone would not do: it
@@ -148,23 +126,6 @@ func isBackward(request *pb.ReadRequest) bool {
 	return request.GetBeforeSeqId() != 0 || request.GetNewest() ||
 		request.GetDirection() == pb.Direction_DIRECTION_BACKWARD
 }
-
-// isClosed reports whether no append, and no move of a reader's floor, can change what a request returns.
-func isClosed(request *pb.ReadRequest, page *pb.ReadResponse) bool {
-	switch {
-	case request.GetReader() != "" || request.GetNewest() || request.GetFromTime() != nil:
-		return false
-	case request.GetWithSummaries() || len(request.GetTags()) > 0: // a later reaction changes both
-		return false
-	case slices.ContainsFunc(page.GetMessages(), isWithheld): // a cache would give it to a caller that keeps it
-		return false
-	case request.GetBeforeSeqId() != 0:
-		return request.GetBeforeSeqId()-1 <= page.GetTimeline().GetLastSeqId()
-	}
-	return page.GetHasMore() && !isBackward(request)
-}
-
-func isWithheld(m *pb.Message) bool { return m.GetWithheld() != nil }
 
 // nextPage returns the address of the page after this one, in the direction of the read.
 func (x *exchange) nextPage(request *pb.ReadRequest, page *pb.ReadResponse) string {

@@ -123,11 +123,11 @@ func testPagesLinkToTheNext(t *testing.T) {
 	s := alone(t)
 	s.append("conv/1", "1", "2", "3", "4", "5")
 	for start, want := range map[string]string{
-		"":                "12 closed, 34 closed, 5, ",
-		"newest=true":     "45, 23 closed, 1 closed, ",
-		"before_seq_id=9": "45, 23 closed, 1 closed, ",
-		"from_seq_id=3&direction=DIRECTION_BACKWARD":       "23, 1 closed, ",
-		"from_time=2020-01-01T00:00:00Z&consistency=local": "12, 34 closed, 5, ",
+		"":                "12, 34, 5, ",
+		"newest=true":     "45, 23, 1, ",
+		"before_seq_id=9": "45, 23, 1, ",
+		"from_seq_id=3&direction=DIRECTION_BACKWARD":       "23, 1, ",
+		"from_time=2020-01-01T00:00:00Z&consistency=local": "12, 34, 5, ",
 	} {
 		got := ""
 		for next := []string{"", "/v1/timelines/conv/1/messages?limit=2&" + start}; next != nil; {
@@ -136,8 +136,8 @@ func testPagesLinkToTheNext(t *testing.T) {
 			for _, m := range page.GetMessages() {
 				got += string(m.GetPayload())
 			}
-			if strings.Contains(a.Header.Get("Cache-Control"), "max-age") {
-				got += " closed"
+			if rule := a.Header.Get("Cache-Control"); rule != "no-store" {
+				t.Errorf("%s: a cache may keep the page: %s", start, rule)
 			}
 			got, next = got+", ", nextLink.FindStringSubmatch(a.Header.Get("Link"))
 		}

@@ -55,7 +55,7 @@ func testFilteredPagesLinkToTheNext(t *testing.T) {
 	for start, want := range map[string]string{
 		"tags=a%26b&tags=c":                                      "13, from 5: 57",
 		"tags=a%26b&tags=c&newest=true":                          "57, before 4: 13",
-		"without_replies=true":                                   "13 closed, from 4: 45 closed, from 7: 7",
+		"without_replies=true":                                   "13, from 4: 45, from 7: 7",
 		"without_reactions=true&with_summaries=true&newest=true": "67, before 6: 35, before 3: 12*",
 	} {
 		got := ""
@@ -71,8 +71,8 @@ func testFilteredPagesLinkToTheNext(t *testing.T) {
 				got += fmt.Sprint(m.GetSeqId())
 			}
 			got += strings.Repeat("*", len(page.GetSummaries()))
-			if strings.Contains(a.Header.Get("Cache-Control"), "max-age") {
-				got += " closed"
+			if rule := a.Header.Get("Cache-Control"); rule != "no-store" {
+				t.Errorf("%s: a cache may keep the page: %s", start, rule)
 			}
 			if next = nextLink.FindStringSubmatch(a.Header.Get("Link")); (next == nil) != (page.GetNextSeqId() == 0) {
 				t.Errorf("%s: the link is %q, and next_seq_id %d", start, next, page.GetNextSeqId())

@@ -25,19 +25,10 @@ func TestNoCacheStoresTimedText(t *testing.T) {
 		for _, bad := range []string{"timer_seconds=-1", "timer_seconds=4294967296", "expires_at=1970-01-01T00:00:00Z", "timer_seconds=0&" + later} {
 			post("bad", bad).problem(http.StatusBadRequest, "INVALID_ARGUMENT")
 		}
-		caching := func(query string) string {
-			return s.do("GET "+route+query, "").want(http.StatusOK, page).Header.Get("Cache-Control")
-		}
-		const closed = "private, max-age=60"
-		for query, want := range map[string]string{"limit=1": closed, "limit=2": "no-store", "from_seq_id=3": "no-store"} {
-			if got := caching(query); got != want {
-				t.Errorf("%s: got %q, want %q", query, got, want)
-			}
-		}
-		wait.Until(t, 10*time.Second, "the page has no timed text", func() bool { return caching("limit=2") == closed })
-		if caching("without_expired=true"); len(page.GetMessages()) != 2 {
-			t.Errorf("the page is %v", page)
-		}
+		wait.Until(t, 10*time.Second, "the page has no expired message", func() bool {
+			a := s.do("GET "+route+"without_expired=true", "").want(http.StatusOK, page)
+			return len(page.GetMessages()) == 2 && a.Header.Get("Cache-Control") == "no-store"
+		})
 	})
 }
 
