@@ -118,6 +118,8 @@ func DefaultOptions() Options {
 		// Typing takes a signal every few seconds, and the set-up of a call some dozens at once.
 		SignalRate:  5,
 		SignalBurst: 100,
+		// Nothing records streamed text, so no moderator could find what a user has shown.
+		RestrictStreaming: true,
 	}
 }
 

@@ -95,7 +95,8 @@ func testOnlyBackendsStreamTextThroughARestrictedGateway(t *testing.T) {
 	var log nodeLog
 	logging := func(_ string, o *rpc.Options) { o.Logger = slog.New(slog.NewTextHandler(&log, nil)) }
 	r := &streamRoutes{tokenWorld: newTokenWorld(t, 3, logging)}
-	r.strict = r.attached("strict", func(o *Options) { o.RestrictStreaming, o.UncheckedUsers = true, []string{"vip"} })
+	r.strict = r.attached("strict", func(o *Options) { o.UncheckedUsers = []string{"vip"} })
+	r.site = r.attached("open", func(o *Options) { o.RestrictStreaming = false })
 	r.invite("conv/1", tidemark.Join{User: "ann"}, tidemark.Join{User: "eve"}, tidemark.Join{User: "vip"})
 	const edits = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAppend | tidemark.VerbRevise
 	for subject, verbs := range map[tidemark.Subject]tidemark.Verbs{
@@ -117,7 +118,7 @@ func testOnlyBackendsStreamTextThroughARestrictedGateway(t *testing.T) {
 		{jwt("vip"), "vip#phone", textstream.Type, true, true},
 		{r.key("bot", "bot", 0), "bot", textstream.Type, false, true},
 		{jwt("backend"), "backend", textstream.Type, true, true},
-		{jwt("frontend"), "eve", textstream.Type, true, true},
+		{r.key("frontend", "frontend", 0), "eve", textstream.Type, true, true},
 	} {
 		for _, route := range []string{"socket", "call", "push", "node"} {
 			for _, s := range []*site{r.strict, r.site} {

@@ -10,5 +10,4 @@ endpoints: 127.0.0.1:7400
 # device-cert: /etc/tidemark-gateway/tls.crt
 # device-key: /etc/tidemark-gateway/tls.key
 # origins: https://chat.example.com
-# restrict-streaming: true
 # admin-listen: 10.0.0.4:7406

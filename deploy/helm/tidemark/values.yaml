@@ -190,7 +190,7 @@ gateway:
   certSecretName: ""
   # Serves devices without TLS, for an ingress or a load balancer that encrypts.
   plaintext: false
-  # More flags of `tidemark gateway`, such as {origins: [https://chat.example.com], restrict-streaming: true}.
+  # More flags of `tidemark gateway`, such as {origins: [https://chat.example.com]}.
   # The chart connects the gateways to the search servers if both are without TLS. Otherwise set search here to a URL
   # with a name in the search servers' certificate, and search-ca unless the cluster's authority has signed that
   # certificate. Mount the files that flags name with extraVolumes.

@@ -66,9 +66,9 @@ export async function startCluster({ secure = false, gateways = 1, flags = [] as
     sparePort: port - 1,
     /** Runs a command of the CLI. */
     cli: (...command: string[]) => run(binary, [...command, `--endpoints=127.0.0.1:${port}`, ...signIn]),
-    /** Makes a call of TimelineService at the node, unless that is secure. */
-    async call(method: string, request: object): Promise<unknown> {
-      const response = await fetch(`http://127.0.0.1:${port + 2}/tidemark.v1.TimelineService/${method}`, {
+    /** Makes a call at the node, unless that is secure. */
+    async call(method: string, request: object, service = "TimelineService"): Promise<unknown> {
+      const response = await fetch(`http://127.0.0.1:${port + 2}/tidemark.v1.${service}/${method}`, {
         method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request),
       });
       if (!response.ok) throw new Error(await response.text());

@@ -228,15 +228,20 @@ test("a tab hears of a logout while it suspends", async (t) => {
 });
 
 test("a window has the streamed text of a message's own sender, until its recall", async (t) => {
-  const { conv, open, other } = await setUp(t);
-  const [device, forger] = [await open(), await open({ user: "mallory" })];
+  const { bob, conv, open, other } = await setUp(t);
+  const device = await open();
+  const stream = (sender: string, piece: string | Uint8Array) => {
+    const payload = Buffer.from(piece).toString("base64");
+    const signal = { timelines: [conv], sender, type: "tidemark.stream", payload };
+    cluster.call("Signal", signal, "SessionService").catch(() => {});
+  };
   device.show(conv);
   const window = (holds: (w: Window) => unknown) =>
     until<Window>((o) => device.window(conv, 0, 9, o), (w) => !!holds(w));
   let payload: string | Uint8Array = new TextEncoder().encode("1 0 café").slice(0, -1);
   const repeating = setInterval(() => {
-    forger.signal(conv, "tidemark.stream", "1 0 a longer, forged text").catch(() => {});
-    other.signal(conv, "tidemark.stream", payload).catch(() => {});
+    stream("mallory", "1 0 a longer, forged text");
+    stream(bob, payload);
   }, 200);
   t.after(() => clearInterval(repeating));
   assert.deepEqual((await window((w) => w.streamed)).streamed, { 1: "caf" });

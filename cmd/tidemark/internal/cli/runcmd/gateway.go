@@ -105,7 +105,7 @@ func addGuardFlags(cmd *cobra.Command, cfg *server.GatewayConfig) {
 	flags.Float64Var(&cfg.SignalRate, "signal-rate", cfg.SignalRate,
 		"most signals of one user in a second; 0 for no limit")
 	flags.IntVar(&cfg.SignalBurst, "signal-burst", cfg.SignalBurst, "most signals of one user at once")
-	flags.BoolVar(&cfg.RestrictStreaming, "restrict-streaming", false,
+	flags.BoolVar(&cfg.RestrictStreaming, "restrict-streaming", cfg.RestrictStreaming,
 		"pass streamed text only from backends and an --unchecked-user; --before-append implies it")
 	flags.StringArrayVar(&cfg.UncheckedUsers, "unchecked-user", nil,
 		"`principal` that is exempt from --before-append, --restrict-streaming, --append-rate and --signal-rate; "+
