@@ -20,6 +20,14 @@ func (c *Client) eraseByCalls(
 	if _, err := e.Cluster.Find(ctx, user, ""); e.UnlessDamaged(err) != nil {
 		return UserErased{}, err
 	}
+	// An anonymous caller changes no access.
+	caller, err := c.Access().WhoAmI(ctx)
+	if err == nil && caller.GetMethod() != "anonymous" {
+		_, err = c.Access().RevokePrincipal(ctx, user)
+	}
+	if err != nil {
+		return UserErased{}, err
+	}
 	counts := func() UserErased {
 		return UserErased{
 			Participations: int64(e.Participations), Messages: int64(e.Messages), Cursors: int64(e.Cursors),
@@ -30,7 +38,7 @@ func (c *Client) eraseByCalls(
 		progress(counts())
 		return nil
 	}
-	err := e.Run(ctx)
+	err = e.Run(ctx)
 	return counts(), cmp.Or(err, e.Damaged)
 }
 

@@ -44,7 +44,8 @@ const erasurePatience = 20 * time.Second
 
 // EraseUser removes a user from all conversations, redacts every message that it has sent, removes its dialogs,
 // mutes, cursors and its place in recipient sets, and deletes its inboxes. It needs the verb erase-user on the user.
-// Revoke the user's credentials first, or it can go on writing where grants allow that.
+// It first revokes the credentials that the user has now. At feature levels 18 to 21, call [Access.RevokePrincipal] for
+// that.
 //
 // It calls [Client.StartUserErasure], and waits for the job, which continues if ctx ends. Below feature level 18 it
 // does the work itself: that needs the verb admin, and searches all timelines. After an error, call it again: what is

@@ -94,6 +94,9 @@ func (t *transition) beforeRecord(a *Act, c *command, result any) (done bool, er
 	if ended, ok := result.(ErasureResult); ok && c.kind == kindRecordErasure && t.batch.Level() >= LevelExactErasures {
 		return true, t.recordErased(*a, c.recordErasure.User, &ended.Job)
 	}
+	if started, ok := result.(ErasureResult); ok && started.Revoked {
+		return false, t.recordRevoked(*a, c.eraseUser.User)
+	}
 	return false, nil
 }
 

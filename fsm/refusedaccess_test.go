@@ -124,7 +124,7 @@ func TestRefusedAuthors(t *testing.T) {
 		on          func(Author, tidemark.Principal) encoder
 	}{
 		{tidemark.VerbSignOut, tidemark.VerbEraseUser, func(a Author, user tidemark.Principal) encoder { return by(a, signOutOf(user)) }},
-		{tidemark.VerbEraseUser, tidemark.VerbSignOut, func(a Author, user tidemark.Principal) encoder { return EraseUser{user, a} }},
+		{tidemark.VerbEraseUser, tidemark.VerbSignOut, func(a Author, user tidemark.Principal) encoder { return EraseUser{user, a, 0} }},
 	} {
 		allowed, waltsKey := scene{admins[0], grantOf("hugo", act.verb, "")}, changing(tidemark.CreateKey, "walt", "walts-key", 1)
 		cases = append(cases, refusalCase{

@@ -5,6 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/coder"
+	"tidemark/internal/auth/access"
 	"tidemark/internal/erasure"
 )
 
@@ -17,6 +18,9 @@ type EraseUser struct {
 	User tidemark.Principal
 	// Author, if it names a principal, must still have the verb erase-user on the user when the command is applied.
 	Author Author
+	// WallTime, unless it is 0, first revokes the user's credentials, as a ChangeAccess with this WallTime does. It
+	// needs LevelViews.
+	WallTime tidemark.Time
 }
 
 // RecordErasure records how far the job of a user has come. It changes nothing unless the job runs and has the
@@ -32,7 +36,11 @@ type RecordErasure struct {
 type ErasureResult struct {
 	// Job is the one after the command.
 	Job erasure.Job
-	// Err is nil, or wraps tidemark.ErrInvalid, ErrPermissionDenied or ErrUpgradeIncomplete; then nothing changed.
+	// Revoked says that the command has revoked the user's credentials. An EraseUser starts its job even if the
+	// cluster has no room for the record of that.
+	Revoked bool
+	// Err is nil, or wraps tidemark.ErrInvalid, ErrPermissionDenied, ErrLastAdmin or ErrUpgradeIncomplete; then nothing
+	// changed.
 	Err error
 }
 
@@ -61,6 +69,7 @@ func (e *EraseUser) fields(c *coder.Coder) {
 	coder.Text(c, 2, &e.Author.Principal)
 	coder.Number(c, 3, &e.Author.Issued)
 	coder.Hash(c, 4, e.Author.Key[:])
+	coder.Number(c, 5, &e.WallTime)
 }
 
 func (r *RecordErasure) fields(c *coder.Coder) {
@@ -85,6 +94,10 @@ func (t *transition) eraseUser(c *EraseUser) (ErasureResult, error) {
 	if err := t.checkEraseUser(c); err != nil {
 		return ErasureResult{}, err
 	}
+	revoked, err := t.revokeErased(c)
+	if err != nil {
+		return ErasureResult{}, err
+	}
 	job, err := t.batch.Erasure(c.User)
 	if err != nil {
 		return ErasureResult{}, err
@@ -99,7 +112,39 @@ func (t *transition) eraseUser(c *EraseUser) (ErasureResult, error) {
 		return ErasureResult{}, err
 	}
 	job.Outage = "" // the caller must not take an old error for the outcome of this attempt
-	return ErasureResult{Job: *job}, t.batch.PutErasure(c.User, job)
+	return ErasureResult{Job: *job, Revoked: revoked}, t.batch.PutErasure(c.User, job)
+}
+
+// revokeErased revokes the user's credentials if the command asks for that, and the author may add an access record.
+func (t *transition) revokeErased(c *EraseUser) (revoked bool, err error) {
+	rules := t.batch.Access()
+	switch {
+	case c.WallTime == 0, !c.hasRoom(rules):
+		return false, nil
+	case rules.HasAdmin("") && !rules.HasAdmin(c.User):
+		return false, refusef("%w: an erasure revokes the user's credentials; make another principal an admin first",
+			tidemark.ErrLastAdmin)
+	}
+	t.batch.PutAccess(revokePrincipal(rules, c.User, max(t.time, c.WallTime)).record)
+	return true, nil
+}
+
+// hasRoom reports whether the revocation stays within the limits that ChangeAccess has for the same author.
+func (e *EraseUser) hasRoom(rules *access.Rules) bool {
+	limit := rule10AccessRecords
+	if e.Author.Principal != "" && !rules.IsAdmin(e.Author.Principal) {
+		limit = rule18SignOutRecords
+	}
+	return rules.Len() < limit || rules.NotBefore(e.User) != 0
+}
+
+// recordRevoked records the revocation of an erasure as any other, because gateways end sessions by that record.
+func (t *transition) recordRevoked(a Act, user tidemark.Principal) error {
+	change := tidemark.AccessChange{Action: tidemark.RevokePrincipal, Principal: user}
+	a.ID += "-revoke"
+	a.Action = change.Action.String()
+	a.Detail = change.String()
+	return t.record(&a, Done)
 }
 
 func (t *transition) checkEraseUser(c *EraseUser) error {

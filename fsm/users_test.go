@@ -378,7 +378,7 @@ func TestTheVerbsOnUsersAreJudgedInLogOrder(t *testing.T) {
 		"the user gets a key":   changing(tidemark.CreateKey, "user:bob", "k", 1).Encode(),
 	} {
 		b := accessBench(t)
-		results := b.next(verbs.Encode(), meanwhile, signOut.Encode(), EraseUser{"user:bob", backend}.Encode())
+		results := b.next(verbs.Encode(), meanwhile, signOut.Encode(), EraseUser{"user:bob", backend, 0}.Encode())
 		for _, err := range []error{results[2].(ChangeAccessResult).Err, results[3].(ErasureResult).Err} {
 			if name == "nothing" && err != nil || name != "nothing" && !errors.Is(err, tidemark.ErrPermissionDenied) {
 				t.Errorf("%s: %v", name, err)
@@ -407,7 +407,7 @@ func TestLevel18Fixture(t *testing.T) {
 	for user, phase := range []erasure.Phase{erasure.Searching, erasure.Done} {
 		record := someRecord
 		record.User = tidemark.Principal(fmt.Sprint("user:", user))
-		record.Version = today.erasure(EraseUser{record.User, Author{Principal: "backend", Issued: 1}}.Encode()).Job.Version
+		record.Version = today.erasure(EraseUser{record.User, Author{Principal: "backend", Issued: 1}, 0}.Encode()).Job.Version
 		record.Progress.Phase = phase
 		today.succeed(today.erasure(record.Encode()).Err)
 	}

@@ -6,10 +6,10 @@
 // The procedure deletes each timeline below settings/USER/, unless that timeline has attributes, other participants, or
 // messages that others have appended.
 //
-// The user's name stays as the sender of the redacted messages, in grants, in the audit trail, and in the blocks of
-// other users. It also stays in the ids of deleted timelines such as the inbox, in the change feed until that is
-// trimmed, in a hook's timeline hooks/NAME/notices, in the record by which the store tells devices which dialogs were
-// removed, and in the store's indexes until later compactions.
+// The user's name stays as the sender of the redacted messages, in grants and revocations, in the audit trail, and in
+// the blocks of other users. It also stays in the ids of deleted timelines such as the inbox, in the change feed until
+// that is trimmed, in a hook's timeline hooks/NAME/notices, in the record by which the store tells devices which
+// dialogs were removed, and in the store's indexes until later compactions.
 package erasure
 
 import (

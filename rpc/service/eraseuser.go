@@ -2,6 +2,8 @@ package service
 
 import (
 	"context"
+	"fmt"
+	"time"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -36,7 +38,8 @@ func (g *guard) authorOf(caller *authn.Caller) fsm.Author {
 	return fsm.Author{Principal: tidemark.Principal(caller.Name), Issued: caller.Issued, Key: caller.Hash}
 }
 
-// EraseUser starts the job that erases a user, or adds a pass to the one that runs, and returns it.
+// EraseUser revokes a user's credentials, and starts the job that erases the user, or adds a pass to the one that runs.
+// It returns the job when the revocation is in force on the members that answer.
 func (s *Service) EraseUser(ctx context.Context, user tidemark.Principal) (started UserErasure, err error) {
 	if err := user.ValidateUser("user"); err != nil {
 		return started, err
@@ -47,7 +50,12 @@ func (s *Service) EraseUser(ctx context.Context, user tidemark.Principal) (start
 	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
 		return started, err
 	}
-	command := fsm.EraseUser{User: user, Author: s.guard.authorOf(authn.CallerOf(ctx))}
+	caller := authn.CallerOf(ctx)
+	command := fsm.EraseUser{User: user, Author: s.guard.authorOf(caller)}
+	// An anonymous caller changes no access. Without security, the record would only keep the user's name.
+	if s.guard.auth != nil && caller.Method != authn.Anonymous && s.store.Level() >= fsm.LevelViews {
+		command.WallTime = tidemark.Time(max(1, time.Now().UnixNano()))
+	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (UserErasure, error) {
 		w, err := proposeAct[fsm.ErasureResult](ctx, s.trail, command.Encode(), "user.erase", string(user))
 		if err == nil {
@@ -55,6 +63,12 @@ func (s *Service) EraseUser(ctx context.Context, user tidemark.Principal) (start
 		}
 		if keeper, ok := s.options.Housekeeper.(interface{ ErasureStarted() }); ok && err == nil {
 			keeper.ErasureStarted()
+		}
+		if w.Result.Revoked {
+			confirm(ctx, s.node, w.Position.Index)
+		} else if err == nil && command.WallTime != 0 {
+			err = fmt.Errorf("%w: the erasure has begun, but the cluster has too many access records to revoke the "+
+				"user's credentials; have an admin repeat the call", tidemark.ErrInvalid)
 		}
 		return UserErasure{&w.Result.Job, w.Position}, err
 	})

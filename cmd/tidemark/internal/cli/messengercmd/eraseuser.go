@@ -21,18 +21,17 @@ func eraseUserCommand(a *kit.App) *cobra.Command {
 		Short: "Redact all messages of a user, and remove it everywhere",
 		Long: `Remove a user from all conversations and recipient sets, redact every message that it has sent, and
 delete its dialogs, mutes, cursors and inboxes, for good. It needs the verb erase-user on the user.
-Revoke the user's credentials first.
+The tokens, keys and certificates that the user has now are revoked first.
 
 The cluster does the work, and continues if the command is interrupted. Run it again to wait for the end.
 Below feature level 18 the command does the work itself: it then needs admin, and searches all timelines.
 
 The text leaves the files within --erase-within, or at once with "tidemark erase". The user's name stays as
-the sender of its redacted messages, and in grants and the audit trail.
+the sender of its redacted messages, and in grants, revocations and the audit trail.
 
 If settings/USER was trimmed, the command deletes it, because only that ends the trimmed mutes. If it
 still has attributes or other settings that the user has not sent, delete it yourself.`,
-		Example: `  tidemark revoke bob --credentials
-  tidemark erase-user bob --yes
+		Example: `  tidemark erase-user bob --yes
   tidemark erase-user --list`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if list {
