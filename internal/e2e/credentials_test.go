@@ -141,7 +141,7 @@ func TestAWithdrawnSigningKeyEndsStreams(t *testing.T) {
 		return must.Get(jwt.NewWithClaims(jwt.SigningMethodEdDSA, claims).SignedString(private))
 	}
 	token := replaceKey()
-	c := startSecure(t, 1, "--jwt-issuer", "i", "--jwt-audience", "a", "--jwt-keys", file)
+	c := startSecure(t, 1, "--jwt-issuer", "i", "--jwt-audience", "a", "--jwt-keys", file, "--jwt-principal-prefix=none")
 	c.cli("", "grant", "alice", "read,tail", "conv/")
 	atNode, atGateway := c.followEvents(c.Nodes[0].HTTPListen, token), c.followEvents(c.startGateway().Listen, token)
 	atNode.await("event: caught_up")

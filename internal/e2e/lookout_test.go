@@ -104,10 +104,10 @@ func TestDeadlinesThatACallerDoesNotShowAtFirstSight(t *testing.T) {
 	dir := t.TempDir()
 	secret := []byte(strings.Repeat("s", 32))
 	writeFile(t, dir+"/secret", secret)
-	c := startSecure(t, 1,
+	c := startSecure(t, 1, "--jwt-principal-prefix", "service:",
 		"--jwt-issuer", "i", "--jwt-audience", "a", "--jwt-algorithms", "HS256", "--jwt-secret-file", dir+"/secret")
 	admin, ca := c.flags, c.Certificates.Files().CA
-	c.cli("", "grant", "job", "backup")
+	c.cli("", "grant", "service:job", "backup")
 	writeFile(t, ca, append(must.Get(os.ReadFile(ca)), writeChain(t, "backend", dir+"/crt", dir+"/key")...))
 	c.restart(c.Nodes[0])
 	c.flags = []string{"--ca", ca, "--cert", dir + "/crt", "--cert-key", dir + "/key"}

@@ -376,7 +376,7 @@ func TestSecretsStaySecret(t *testing.T) {
 	const shared = "planted-secret-planted-secret-planted-secret"
 	dir := t.TempDir()
 	writeFile(t, dir+"/secret", []byte(shared))
-	c := startSecure(t, 1, "--log-level", "debug",
+	c := startSecure(t, 1, "--log-level", "debug", "--jwt-principal-prefix", "user:",
 		"--jwt-secret-file", dir+"/secret", "--jwt-algorithms", "HS256", "--jwt-issuer", "i", "--jwt-audience", "a")
 	node, ca := c.Nodes[0], c.Certificates.Files().CA
 	token := func(issuer string) string {

@@ -73,6 +73,7 @@ func (p *participants) acceptTokens(t *suite.Turn) ([]string, error) {
 	file := filepath.Join(t.Dir, "secret")
 	return []string{
 		"--jwt-issuer", "bench", "--jwt-audience", "bench", "--jwt-algorithms", "HS256", "--jwt-secret-file", file,
+		"--jwt-principal-prefix", "none",
 	}, os.WriteFile(file, p.secret, 0o600)
 }
 

@@ -28,6 +28,7 @@ const (
 const (
 	indexAdminGrants = "a"
 	indexHashes      = "h"
+	indexKeyHolders  = "k"
 	indexMembers     = "m"
 )
 
@@ -123,11 +124,12 @@ func (r *Rules) remove(name string) {
 	}
 }
 
-// indexNames returns the names by which a record is also found: a key by its hashes, an assignment
-// by its role, and a grant that allows admin among its like.
+// indexNames returns the names by which a record is also found: a key by its hashes and its principal, an
+// assignment by its role, and a grant that allows admin among its like.
 func indexNames(r tidemark.AccessRecord) (names []string) {
 	switch {
 	case r.Key != nil:
+		names = append(names, indexKeyHolders+string(r.Key.Principal)+separator+r.Key.Name)
 		for _, hash := range []tidemark.KeyHash{r.Key.Current.Hash, r.Key.Previous.Hash} {
 			if hash != (tidemark.KeyHash{}) {
 				names = append(names, indexHashes+string(hash[:]))

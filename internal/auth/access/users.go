@@ -47,10 +47,24 @@ func (r *Rules) isService(principal tidemark.Principal) bool {
 			return true
 		}
 	}
-	for record := range r.Records(Prefix(Keys, ""), "") {
-		if record.Key.Principal == principal {
+	return r.hasKey(principal)
+}
+
+func (r *Rules) hasKey(principal tidemark.Principal) bool {
+	for range scan(r.index, indexKeyHolders+string(principal)+separator, "") {
+		return true
+	}
+	return false
+}
+
+// IsPrivileged reports whether a principal has an API key, or its name gives it a verb of an operator or a backend.
+// Grants to everyone do not count, because any other name has them too.
+func (r *Rules) IsPrivileged(principal tidemark.Principal) bool {
+	const privileged = BackendVerbs | tidemark.UserVerbs | tidemark.VerbRecipients | tidemark.VerbPolicy
+	for g := range r.GrantsOf(principal) {
+		if !g.Deny && g.Verbs&privileged != 0 && g.Subject != tidemark.Everyone.Subject() {
 			return true
 		}
 	}
-	return false
+	return r.hasKey(principal)
 }

@@ -123,6 +123,10 @@ func (a *Authenticator) Authenticate(c *Connection, p Proof) (*Caller, error) {
 		if _, reason = caller.standing(); reason != "" {
 			cause = fmt.Errorf("the %s of %s", caller.Method, caller.Name)
 		}
+		if reason == BadName {
+			cause = fmt.Errorf("%w: that is the name of the first admin, of an API key's holder, or of a backend; "+
+				`sign in with a key or a certificate, or give users a --jwt-principal-prefix such as "user:"`, cause)
+		}
 	}
 	if reason != "" {
 		a.Refusals.Add(reason, c.From, cause)

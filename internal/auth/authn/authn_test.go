@@ -330,8 +330,8 @@ func TestFirstAdmin(t *testing.T) {
 	holder := &pki.Identity{Name: "admin", NotAfter: time.Now().Add(time.Hour)}
 	isAdmin := func(c *Caller) bool { return must.Get(c.Permissions()).OnCluster().Has(tidemark.VerbAdmin) }
 	first := must.Get(d.Authenticate(&Connection{Certificate: holder}, Proof{}))
-	if !isAdmin(first) ||
-		isAdmin(must.Get(d.show(sign(jwt.SigningMethodEdDSA, edKey, "", jwt.MapClaims{"sub": "admin"})))) {
+	_, refusal := d.show(sign(jwt.SigningMethodEdDSA, edKey, "", jwt.MapClaims{"sub": "admin"}))
+	if !isAdmin(first) || refusal == nil {
 		t.Error("only the certificate is that of the first admin")
 	}
 	if d.options.Current = func() bool { return false }; isAdmin(first) {

@@ -99,6 +99,11 @@ func (c *Caller) judge(rules *access.Rules) *judgement {
 		return j
 	case Joiner, Member:
 		return j
+	case Token:
+		if c.authenticator.reserves(principal, rules) {
+			j.refusal = BadName
+			return j
+		}
 	case Key:
 		key, version := rules.Key(c.Hash)
 		if key == nil || key.Principal != principal {

@@ -40,7 +40,7 @@ type TokenOptions struct {
 	// AudienceClaim, aud if empty, must name Audience or one of ExtraAudiences.
 	AudienceClaim  string
 	ExtraAudiences []string
-	// The principal is PrincipalPrefix and the value of PrincipalClaim, which is sub if empty.
+	// The principal is PrincipalPrefix and the value of PrincipalClaim, which is sub if empty. See also NoPrefix.
 	PrincipalClaim, PrincipalPrefix string
 	// DeviceClaim, sid if empty, names the device that holds a token. Signing that device out refuses the token.
 	DeviceClaim string
@@ -84,6 +84,7 @@ type Verifier struct {
 func NewVerifier(o TokenOptions) (*Verifier, error) {
 	o.AudienceClaim = cmp.Or(o.AudienceClaim, "aud")
 	o.PrincipalClaim = cmp.Or(o.PrincipalClaim, "sub")
+	o.PrincipalPrefix = PrefixOf(o.PrincipalPrefix)
 	if o.Keys == "" && o.SecretFile == "" && protected(o.Issuer) {
 		o.Keys = discoveryAddress(o.Issuer)
 	}

@@ -156,7 +156,7 @@ func TestTokenExpired(t *testing.T) {
 		must(t, os.WriteFile(secretFile, []byte(tokenSecret), 0o600))
 		must(t, s.Secure())
 		s.start("--jwt-issuer", "test", "--jwt-audience", "chat", "--jwt-algorithms", "HS256",
-			"--jwt-secret-file", secretFile, "--jwt-leeway", "0s")
+			"--jwt-secret-file", secretFile, "--jwt-leeway", "0s", "--jwt-principal-prefix", "none")
 		stopRenewing := s.renewTokens()
 		defer stopRenewing()
 		s.open(func(d *driver, request *Request) error {

@@ -11,7 +11,7 @@ test("both transports sign in at a secure gateway, by a key and by a token of th
   writeFileSync(join(dir, "secret"), secret, { mode: 0o600 });
   const flags = [
     "--jwt-issuer=backend", "--jwt-audience=chat", "--jwt-algorithms=HS256,ES256", "--jwt-leeway=0s",
-    "--jwt-secret-file=" + join(dir, "secret"),
+    "--jwt-secret-file=" + join(dir, "secret"), "--jwt-principal-prefix=none",
   ];
   const cluster = await startCluster({ secure: true, flags });
   t.after(cluster.stop);

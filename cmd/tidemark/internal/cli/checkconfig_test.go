@@ -43,7 +43,9 @@ func TestCheckConfig(t *testing.T) {
 			"--trace-ratio 2":                    "--trace-ratio",
 			"--archive /mnt/archive":             "--archive",
 			secure + " --tls-key " + missing:     missing,
-			secure + " --jwt-issuer no-https":    "jwt-audience",
+			secure + " --jwt-issuer no-https":    "--jwt-principal-prefix must be given",
+
+			secure + " --jwt-issuer no-https --jwt-principal-prefix none": "jwt-audience",
 		},
 		"gateway --device-listen " + port + " --admin-listen " + admin: {
 			"--config " + s.file("origin: https://a.example"): "did you mean origins",

@@ -74,7 +74,7 @@ func tokenFlags(t *testing.T) []string {
 	node, _ := tlsFlags(t)
 	secret := (&shell{t: t}).file(strings.Repeat("s", 32))
 	return append(node, "--jwt-issuer=test", "--jwt-audience=test", "--jwt-algorithms=HS256",
-		"--jwt-secret-file", secret)
+		"--jwt-principal-prefix=user:", "--jwt-secret-file", secret)
 }
 
 func TestServeRefusesValuesBeyondEachRange(t *testing.T) {

@@ -12,12 +12,17 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/rights"
 	"tidemark/cmd/tidemark/internal/yamlfile"
+	"tidemark/internal/auth/authn"
 )
 
 // admin is the principal of the operator's certificate.
 const admin = "admin"
 
 const usersFlag = "jwt-principal-prefix"
+
+func (d *Deployment) usersPrefix() string {
+	return authn.PrefixOf(d.servers[0].settings.text(usersFlag))
+}
 
 func (d *Deployment) readKeys(e entry) error {
 	principals, err := names(e)
@@ -50,7 +55,7 @@ func (d *Deployment) readGrants(e entry) error {
 		if !ok {
 			return mistakef(item.Line, "a grant has a quote that does not end")
 		}
-		grants, err := d.commands.Grants(args, d.servers[0].settings.text(usersFlag))
+		grants, err := d.commands.Grants(args, d.usersPrefix())
 		if err != nil {
 			return &Mistake{item.Line, err}
 		}
@@ -65,10 +70,10 @@ func (d *Deployment) readGrants(e entry) error {
 }
 
 // isForUnknown reports whether nothing in the file lets the subject of a grant sign in. That is no mistake, because
-// the operator may issue a certificate. Tokens and other commands assign roles, so any role may exist.
+// the operator may issue a certificate. Other commands assign roles, so any role may exist.
 func (d *Deployment) isForUnknown(g tidemark.Grant) bool {
 	_, isRole := g.Subject.Role()
-	users := d.servers[0].settings.text(usersFlag)
+	users := d.usersPrefix()
 	isUser := users != "" && strings.HasPrefix(string(g.Subject), users)
 	return !isRole && !isUser && !slices.Contains(d.principals(), string(g.Subject))
 }
@@ -145,6 +150,9 @@ func (d *Deployment) admitServers() error {
 
 // checkUsers refuses settings with which a user's token could sign in as the admin or as a server.
 func (d *Deployment) checkUsers(ofNode settings) error {
+	if ofNode.text(usersFlag) == authn.NoPrefix {
+		return nil // each principal has an API key, so the nodes refuse its tokens
+	}
 	line := cmp.Or(ofNode[usersFlag].line, ofNode["jwt-issuer"].line)
 	for _, principal := range d.principals() {
 		if line > 0 && strings.HasPrefix(principal, ofNode.text(usersFlag)) {

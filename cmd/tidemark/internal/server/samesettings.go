@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"tidemark/internal/auth/authn"
 )
 
 // SameFlags returns the flags that must be equal on all nodes.
@@ -77,7 +79,7 @@ func tokenSettings(cfg *Config, g *guard) map[string]string {
 		"--jwt-keys":             setText(keys),
 		"--jwt-leeway":           t.Leeway.String(),
 		"--jwt-principal-claim":  cmp.Or(t.PrincipalClaim, "sub"),
-		"--jwt-principal-prefix": t.PrincipalPrefix,
+		"--jwt-principal-prefix": authn.PrefixOf(t.PrincipalPrefix),
 		"--jwt-require":          setText(t.Require),
 		"--jwt-secret-file":      secret,
 	}

@@ -66,6 +66,15 @@ func (s *Security) openness() string {
 	return ""
 }
 
+// CheckUserPrefix refuses to accept tokens unless the operator has said which names their users get.
+func CheckUserPrefix(t *authn.TokenOptions) error {
+	if t.Issuer == "" || t.PrincipalPrefix != "" {
+		return nil
+	}
+	return exit.Usagef(`--jwt-principal-prefix must be given with --jwt-issuer: "user:" keeps the names of users apart `+
+		"from those of operators, and %s keeps the names that your users already have", authn.NoPrefix)
+}
+
 // checkSecurity returns an error for the first setting that is wrong, or that opens the node to the network
 // without --insecure.
 func (c *Config) checkSecurity() error {
@@ -80,6 +89,9 @@ func (c *Config) checkSecurity() error {
 	}
 	if err := tidemark.Principal(s.FirstAdmin).Validate("--first-admin"); err != nil {
 		return &exit.UsageError{Err: err}
+	}
+	if err := CheckUserPrefix(&s.Tokens); err != nil {
+		return err
 	}
 	if s.Insecure || s.openness() == "" {
 		return nil

@@ -12,6 +12,7 @@ import (
 	"tidemark/cmd/tidemark/internal/bench/rush"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/measure"
 )
 
@@ -146,6 +147,7 @@ func completeRush(a *kit.App, c *rush.Config, plot string) (err error) {
 	c.Progress = benchProgress(a)
 	if d := &c.Deployment; c.Nodes == 0 {
 		d.Endpoints = a.Global.Endpoints
+		d.Issuer.PrincipalPrefix = authn.PrefixOf(d.Issuer.PrincipalPrefix)
 		if d.HTTP, err = a.HTTPAddresses(d.HTTP); err == nil {
 			d.Credentials, err = a.Global.Credentials.Read()
 		}

@@ -16,6 +16,7 @@ import (
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/devusers"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
@@ -158,6 +159,11 @@ func (f devFlags) check(a *kit.App, tokens *pflag.FlagSet, accepted *authn.Token
 	case f.gateways == 0 && !f.search && a.OnCommandLine("origins"):
 		return exit.Usagef("--origins needs --gateways or --search, which pages connect to")
 	}
+	if len(f.tokens) > 0 {
+		if err := server.CheckUserPrefix(accepted); err != nil {
+			return err
+		}
+	}
 	return checkHooks(a, f)
 }
 
@@ -253,9 +259,6 @@ func startGateways(ctx context.Context, a *kit.App, cluster *localcluster.Cluste
 	args = append(args, f.doorArgs("device")...)
 	if f.search {
 		args = append(args, "--search", f.searchURL())
-	}
-	if f.chat {
-		args = append(args, "--restrict-streaming")
 	}
 	if f.beforeAppend != "" {
 		args = append(args, "--before-append", f.beforeAppend, "--before-append-secret-file", f.hooksSecretFile())

@@ -149,7 +149,7 @@ func registerTokens(flags *pflag.FlagSet, t *authn.TokenOptions) {
 	flags.StringVar(&t.PrincipalClaim, "jwt-principal-claim", "",
 		"`claim` with the principal, such as oid; by default sub")
 	flags.StringVar(&t.PrincipalPrefix, "jwt-principal-prefix", "",
-		"`text` before the principal of every token, such as user:")
+		"`text` before the principal of every token, such as user:, or none; required with --jwt-issuer")
 	flags.StringVar(&t.DeviceClaim, "jwt-device-claim", "",
 		"`claim` that names a token's device for revoke --device; by default sid")
 	flags.StringArrayVar(&t.Require, "jwt-require", nil,
