@@ -341,8 +341,8 @@ func RevisionRequestHash(target SeqID, redact bool, request *Draft) ContentHash 
 // SaltAttribute is the key of the attribute that holds a message's salt.
 //
 // A redaction keeps the ContentHash of a message, because the digests are built on it. A reader can therefore confirm
-// a guess of a short text. A salt prevents that: it enters the hash like any attribute, and a redaction erases it. The
-// cluster treats it as any other attribute, so it counts towards MaxAttributesBytes, and a retry must have the same.
+// a guess of a short text. A salt prevents that: it enters the hash like any attribute, and a redaction erases it. In a
+// conversation the cluster adds one if there is none, and room within MaxAttributesBytes. Elsewhere the sender does.
 const SaltAttribute = "tidemark.salt"
 
 // SaltBytes is the number of random bytes in a salt.

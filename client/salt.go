@@ -8,7 +8,8 @@ import (
 
 // Salted returns a copy of the draft with a new random attribute [tidemark.SaltAttribute]. Once such a message is
 // redacted, nobody can confirm a guess of its content from the hashes that remain. The salt takes 35 of the 4,096 bytes
-// for attributes, and readers get it among the others.
+// for attributes, and readers get it among the others. Only a timeline without participants needs this: the cluster
+// salts the messages of a conversation.
 //
 // The salt is part of the content. The client's own retries keep it. To append again under the same ID, use the
 // result again, and store its attributes along with the ID.

@@ -11,7 +11,6 @@ import (
 
 // verdict is the outcome of an append, decided before anything is written.
 type verdict struct {
-	content tidemark.ContentHash
 	// duplicate is the SeqID that already holds the message, or 0 for a new message.
 	duplicate tidemark.SeqID
 }
@@ -36,24 +35,28 @@ func (t *transition) append(a *Append) (AppendResult, error) {
 // judge decides the outcome of an append whose draft is valid. before has messages that earlier
 // items of the batch will add to the store. judge looks for a duplicate before it checks the
 // expected SeqID: a conditional append that was applied has moved the last SeqID itself, and its
-// retry must get its first result. The verdict has the content hash even after a refusal.
+// retry must get its first result.
 func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before added) (v verdict, err error) {
-	v.content = a.Draft.Hash(tidemark.HashPayload(a.Draft.Payload))
 	if a.AsUser {
 		if err := t.bindAppend(a); err != nil {
 			return v, err
 		}
 	}
-	known, planned := before[a.Draft.ID]
-	found := planned
-	if !found && exists && !plantedNoDedupe() {
+	earlier, planned := before[a.Draft.ID]
+	if planned && contentOf(earlier.draft) == contentOf(&a.Draft) {
+		return verdict{earlier.seq}, nil
+	}
+	var known pebblestore.DedupeEntry
+	var found bool
+	if !planned && exists && !plantedNoDedupe() {
 		if known, found, err = t.lookup(head, &a.Draft); err != nil {
 			return v, err
 		}
 	}
-	if found && known.Matches(v.content) {
-		v.duplicate = known.SeqID
-		return v, nil
+	if found {
+		if retry, err := t.isRetry(&a.Draft, head.Number, known); err != nil || retry {
+			return verdict{known.SeqID}, err
+		}
 	}
 	var writer tidemark.Participant
 	if a.Participant {
@@ -72,6 +75,10 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 		return v, refuse(&tidemark.SequenceConflictError{Expected: *a.Expected, Last: head.Last, First: head.First})
 	}
 	return v, t.judgeAppend(&a.Draft, head, &writer, before != nil)
+}
+
+func contentOf(d *tidemark.Draft) tidemark.ContentHash {
+	return d.Hash(tidemark.HashPayload(d.Payload))
 }
 
 // lookup finds the id of a draft. An archived message is found only by a retry: one that follows it soon, or has its
@@ -100,6 +107,10 @@ func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.Seq
 	}
 	// To tell another sender whether the content is the same would let it guess what it may not read.
 	compared := m.Revision == nil && m.Sender == d.Sender
+	attributes := d.Attributes
+	if lacksSalt(attributes) {
+		attributes = saltedLike(d, &m).Attributes
+	}
 	for _, field := range []struct {
 		name string
 		same bool
@@ -107,7 +118,7 @@ func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.Seq
 		{"sender", m.Sender == d.Sender},
 		{"type", !compared || m.Type == d.Type},
 		{"payload", !compared || bytes.Equal(m.Payload, d.Payload)},
-		{"attributes", !compared || slices.Equal(m.Attributes, d.Attributes)},
+		{"attributes", !compared || slices.Equal(m.Attributes, attributes)},
 		{"client_time", m.ClientTime == d.ClientTime},
 	} {
 		if !field.same {
@@ -127,15 +138,19 @@ func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *ver
 		*head = t.batch.CreateTimeline(d.Timeline, t.time)
 	}
 	message := tidemark.Message{Draft: *d, SeqID: head.Last + 1, ServerTime: max(t.time, head.LastTime)}
+	if err := t.saltMessage(&message.Draft, head); err != nil {
+		return AppendResult{}, err
+	}
+	content := contentOf(&message.Draft)
 	message.Silent = t.isSilent(d)
 	t.plantedServerTime(head, &message)
-	message.Digest = tidemark.NextDigest(head.Digest, message.SeqID, message.ServerTime, d.ID, v.content)
-	put, err := t.putMessage(head.Number, &message, v.content)
+	message.Digest = tidemark.NextDigest(head.Digest, message.SeqID, message.ServerTime, d.ID, content)
+	put, err := t.putMessage(head.Number, &message, content)
 	if err != nil {
 		return AppendResult{}, err
 	}
 	head.Last = message.SeqID
-	head.Bytes += uint64(d.Size())
+	head.Bytes += uint64(message.Size())
 	head.LastTime = message.ServerTime
 	head.Digest = message.Digest
 	t.batch.PutHead(*head)

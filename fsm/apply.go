@@ -77,6 +77,7 @@ type transition struct {
 	// time is the leader's clock when it proposed the entry.
 	time  tidemark.Time
 	index uint64
+	seed  Seed
 	// applied is the applied record of the entry before, with the changes that this entry has made.
 	applied *raftlog.Applied
 	// delivered counts the records that the commands write beyond one each, such as references. Each
@@ -168,7 +169,7 @@ func (r *run) applyCommands(e *raftlog.Entry) []any {
 	scratch.commands = decoded.commands
 	results := make([]any, len(decoded.commands))
 	t := transition{
-		batch: r.batch, time: decoded.leaderTime, index: e.Index, applied: &r.applied,
+		batch: r.batch, time: decoded.leaderTime, index: e.Index, seed: decoded.seed, applied: &r.applied,
 		planted: &r.machine.planted, upcoming: scratch.upcoming[:0],
 	}
 	r.batch.Archive().SetTime(t.time)

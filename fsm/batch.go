@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/pebblestore"
 )
 
 // plan is the outcome of an atomic batch, decided before anything is written: a verdict on each
@@ -44,8 +43,13 @@ func (p *plannedTimeline) seen() *tidemark.Head {
 	return &head
 }
 
-// added has the messages that earlier items append, as the store will record them.
-type added map[tidemark.MessageID]pebblestore.DedupeEntry
+// added has the messages that earlier items append.
+type added map[tidemark.MessageID]addedMessage
+
+type addedMessage struct {
+	seq   tidemark.SeqID
+	draft *tidemark.Draft
+}
 
 // appendBatch applies one AppendBatch. It judges all items, and executes them only if none fails.
 func (t *transition) appendBatch(b *AppendBatch) (AppendBatchResult, error) {
@@ -115,7 +119,7 @@ func (t *transition) planValidItem(p *plan, a *Append, v *verdict) error {
 		return err
 	}
 	timeline.add()
-	timeline.added[a.Draft.ID] = pebblestore.DedupeEntry{SeqID: timeline.head.Last, Content: [16]byte(v.content[:])}
+	timeline.added[a.Draft.ID] = addedMessage{timeline.head.Last, &a.Draft}
 	return t.planFanOut(p, a, timeline)
 }
 

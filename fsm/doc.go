@@ -21,6 +21,7 @@
 //	08 <varint>          version, always first
 //	11 <8 bytes, LE>     leader's clock, nanoseconds since 1970, signed
 //	1a <varint> <bytes>  a command; repeated, in order
+//	22 10 <16 bytes>     the seed of its salts, from feature level 22 on
 //
 // A command is one field. Its number is the command's kind, and its value has the command's fields:
 //

@@ -24,13 +24,14 @@ const commandsField = 3
 type entry struct {
 	leaderTime tidemark.Time
 	commands   [][]byte
+	seed       Seed
 }
 
 // AppendEntry appends the data of a log entry that applies the encoded commands in order to b.
 // leaderTime is the clock of the leader that proposes the entry. It is clamped to tidemark.MinTime
 // and MaxTime.
 func AppendEntry(b []byte, leaderTime time.Time, commands [][]byte) []byte {
-	size := 2 + 9
+	size := 2 + 9 + 2 + len(Seed{}) // AppendSeed then needs no copy
 	for _, command := range commands {
 		size += 1 + protowire.SizeBytes(len(command))
 	}
@@ -82,6 +83,7 @@ func decodeEntry(data []byte, commands [][]byte) (e entry, err error) {
 		e.commands = append(e.commands, c.Bytes())
 		c.Advance(commandsField)
 	}
+	coder.Hash(&c, seedField, e.seed[:])
 	if c.Unread(); c.Err() == nil && !timed {
 		return e, fmt.Errorf("%w: entry has no leader time", tidemark.ErrCorrupt)
 	}

@@ -39,7 +39,7 @@ func (t *transition) appendNews(d *tidemark.Draft) error {
 	if d.ID, err = t.freeID(&head, exists); err != nil {
 		return err
 	}
-	_, err = t.execute(&Append{Draft: *d}, &head, exists, &verdict{content: d.Hash(tidemark.HashPayload(d.Payload))})
+	_, err = t.execute(&Append{Draft: *d}, &head, exists, &verdict{})
 	return err
 }
 

@@ -134,8 +134,9 @@ func TestRefusedAppends(t *testing.T) {
 			kind: tidemark.ErrMessageIDConflict, says: "message 3 differs in client_time",
 		}, {
 			name: "the id of a redacted message", in: inGroup.then(redactionBy("walt", "r", 3)),
-			command: guess("walt", "m3", otherText), twin: postBy("walt", "m3"), idle: true,
-			kind: tidemark.ErrMessageIDConflict, says: "that of message 3", alike: []encoder{guess("walt", "m3", otherType)},
+			command: guess("walt", "m3", otherTime), twin: guess("walt", "m3", otherText), idle: true,
+			kind: tidemark.ErrMessageIDConflict, says: "message 3 differs in client_time",
+			alike: []encoder{guess("walt", "m3", func(d *tidemark.Draft) { otherTime(d); otherText(d) })},
 		}, {
 			name: "the id of a revision of a hidden message", in: inGroup.then(editBy("hugo", "r", 1)),
 			command: postBy("lars", "r"), twin: postBy("lars", "new"),

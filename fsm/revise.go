@@ -25,15 +25,18 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 	if err != nil {
 		return ReviseResult{}, err
 	}
-	request := tidemark.RevisionRequestHash(c.SeqID, c.Redact, &c.Draft)
 	known, found, err := t.batch.Lookup(head.Number, c.Draft.ID)
 	if err == nil && !found { // the entry of a revision follows its message
 		err = t.batch.Archive().CheckID(head, c.Draft.ID, c.SeqID, tidemark.NoTime)
 	}
+	var retry bool
+	if err == nil && found {
+		retry, err = t.isRevisionRetry(c, head, known)
+	}
 	if err != nil {
 		return ReviseResult{}, err
 	}
-	if found && known.Matches(request) {
+	if retry {
 		if first, err := t.repeatRevision(head.Number, known.SeqID); err != nil || first.Duplicate {
 			return first, err
 		}
@@ -53,13 +56,17 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 		return ReviseResult{}, t.revisionConflict(c, head.Number, known.SeqID)
 	}
 	target, err := t.revisable(head, c, &reviser)
+	request := c.Draft // a retry lacks what judgeEdit adds
 	if err == nil && !c.Redact {
 		err = t.judgeEdit(&c.Draft, head, &target, &reviser)
+	}
+	if err == nil && !c.Redact {
+		err = t.saltEdit(&c.Draft, &request, head, &target)
 	}
 	if err != nil {
 		return ReviseResult{}, err
 	}
-	return t.execRevise(c, head, &target, request, false)
+	return t.execRevise(c, head, &target, tidemark.RevisionRequestHash(c.SeqID, c.Redact, &request), false)
 }
 
 // revisionConflict is conflict for the message id of a revision.

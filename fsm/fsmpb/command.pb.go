@@ -43,7 +43,9 @@ type Entry struct {
 	// The leader's clock when it proposed the entry, in nanoseconds since 1970.
 	LeaderTime int64 `protobuf:"fixed64,2,opt,name=leader_time,json=leaderTime,proto3" json:"leader_time,omitempty"`
 	// Each is an encoded Command, applied in this order.
-	Commands      [][]byte `protobuf:"bytes,3,rep,name=commands,proto3" json:"commands,omitempty"`
+	Commands [][]byte `protobuf:"bytes,3,rep,name=commands,proto3" json:"commands,omitempty"`
+	// 16 random bytes, from which the salts of the entry's messages and edits follow. Needs feature level 22.
+	Seed          []byte `protobuf:"bytes,4,opt,name=seed,proto3" json:"seed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -95,6 +97,13 @@ func (x *Entry) GetLeaderTime() int64 {
 func (x *Entry) GetCommands() [][]byte {
 	if x != nil {
 		return x.Commands
+	}
+	return nil
+}
+
+func (x *Entry) GetSeed() []byte {
+	if x != nil {
+		return x.Seed
 	}
 	return nil
 }
@@ -4367,12 +4376,13 @@ var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
-	"\x17fsm/fsmpb/command.proto\x12\x0ftidemark.fsm.v1\"^\n" +
+	"\x17fsm/fsmpb/command.proto\x12\x0ftidemark.fsm.v1\"r\n" +
 	"\x05Entry\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x1f\n" +
 	"\vleader_time\x18\x02 \x01(\x10R\n" +
 	"leaderTime\x12\x1a\n" +
-	"\bcommands\x18\x03 \x03(\fR\bcommands\"\xd2\x0f\n" +
+	"\bcommands\x18\x03 \x03(\fR\bcommands\x12\x12\n" +
+	"\x04seed\x18\x04 \x01(\fR\x04seed\"\xd2\x0f\n" +
 	"\aCommand\x121\n" +
 	"\x06append\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendH\x00R\x06append\x12A\n" +
 	"\fappend_batch\x18\x02 \x01(\v2\x1c.tidemark.fsm.v1.AppendBatchH\x00R\vappendBatch\x12(\n" +
