@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -37,7 +38,8 @@ func (s *session) append(r request) (inFlight bool) {
 		return false
 	}
 	var own *echo
-	if r.GetAcceptEcho() {
+	// An echo stands for the request's content, to which the cluster may add a salt.
+	if _, salted := r.GetAppend().GetAttributes()[tidemark.SaltAttribute]; salted && r.GetAcceptEcho() {
 		s.mu.Lock()
 		own = s.echoes.expect(r.GetAppend())
 		s.mu.Unlock()
@@ -78,7 +80,7 @@ func (s *session) refuse(r request) {
 }
 
 // answerAppend sends an answer as the echo of its message, has it wait for that message, or sends it as it is. own is
-// nil if the device accepts no echo.
+// nil if the append gets no echo.
 func (s *session) answerAppend(own *echo, answer *frame) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -20,7 +20,9 @@ const (
 	// firstScreen follows the inbox, and opens conv/1.
 	firstScreen = `{"id": 2, "subscribe": {"timelines": [{"timeline": "inbox/%s"}]}}, ` +
 		`{"id": 3, "open": {"follow": {"timeline": "conv/1"}}}`
-	echoedFrame = `"accept_echo": true, ` + appendFrame
+	echoedFrame = `"accept_echo": true, "append": {"timeline": %q, "message_id": %q, "sender": %q, ` + ownSalt +
+		`"fan_out": {"recipients": true}}`
+	ownSalt     = `"attributes": {"tidemark.salt": "s"}, `
 	typingFrame = `"signal": {"timelines": ["conv/1"], "sender": %q, "type": "typing"}`
 )
 
@@ -118,6 +120,18 @@ func TestAMessageReachesASessionOnce(t *testing.T) {
 	})
 }
 
+// The device could not build the entry from its request.
+func TestAnAppendThatTheClusterSaltsGetsNoEcho(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		_, ann, _ := pair(t, 1)
+		ann.send(`"accept_echo": true, `+appendFrame, "conv/1", "a", "ann")
+		got := strings.Split(ann.story(), "; ")
+		if slices.Sort(got); !slices.Equal(got, []string{"append 1", "messages inbox/ann:2"}) {
+			t.Errorf("got %q", got)
+		}
+	})
+}
+
 func TestAnAnswerDoesNotWaitLongForAMessageThatGoesElsewhere(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w, ann, _ := pair(t, 1)
@@ -125,7 +139,7 @@ func TestAnAnswerDoesNotWaitLongForAMessageThatGoesElsewhere(t *testing.T) {
 		ann.story()
 		began := time.Now()
 		f := ann.ask(`"accept_echo": true, "append": {"timeline": "x", "message_id": "m", "sender": "ann", ` +
-			`"fan_out": {"inboxes": ["inbox/bob"]}}`)
+			ownSalt + `"fan_out": {"inboxes": ["inbox/bob"]}}`)
 		if describe(f) != "append 1" || time.Since(began) > 2*echoTime {
 			t.Errorf("got %v after %v", f, time.Since(began))
 		}

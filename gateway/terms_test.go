@@ -18,7 +18,8 @@ import (
 )
 
 const timedReply = `"append": {"timeline": "conv/1", "message_id": "m", "sender": "ann", "payload": "aGk=", ` +
-	`"timer_seconds": %d, "attributes": {"tidemark.tags": "thread/1"}, "fan_out": {"recipients": true}}`
+	`"timer_seconds": %d, "attributes": {"tidemark.tags": "thread/1", "tidemark.salt": "s"}, ` +
+	`"fan_out": {"recipients": true}}`
 
 func TestTermsComeWithEchoesAndMessages(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"tidemark"
 	"tidemark/device"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/internal/participation"
@@ -70,8 +71,10 @@ func (d *guestDevice) compose(room string) (device.Conn, *pb.DeviceFrame) {
 	var after uint64
 	for range 1 + c.rand.IntN(guestBurst) {
 		w := c.begin(room, participation.Write{Kind: participation.Append, After: s.appends[after].ID})
+		message := messageOf(&w)
+		message.Attributes = map[string]string{tidemark.SaltAttribute: w.ID} // only a salted append gets an echo
 		request := &pb.DeviceFrame{
-			Id: s.nextID(), Request: &pb.DeviceFrame_Append{Append: messageOf(&w)}, After: after, AcceptEcho: true,
+			Id: s.nextID(), Request: &pb.DeviceFrame_Append{Append: message}, After: after, AcceptEcho: true,
 		}
 		after = request.GetId()
 		s.appends[after] = w
