@@ -98,15 +98,24 @@ func TestASecondSubmissionIsADuplicate(t *testing.T) {
 	}
 }
 
-// An earlier version may have sent the operation already, so it must go again as it was stored.
+// An earlier version may have sent the operation already, so it must go again as it was stored. Only conv/2 has
+// participants, so the cluster salts only there.
 func TestAStoredOperationGetsNoSalt(t *testing.T) {
 	t.Parallel()
 	c, alice := saltWorld(t)
+	must.Get(c.sdk.SetParticipants(within(t), "conv/2", tidemark.ParticipantChange{Add: []tidemark.Join{{User: "alice"}}}))
+	c.write("conv/2", "hi")
 	replica := must.Get(device.OpenReplica(alice.options.Store, alice.options.Config))
-	must.Get(replica.Submit(time.Now(), device.Operation{Kind: device.Append, ID: "m", Timeline: "conv/1"}))
-	alice.start().shows("conv/1", "hi", "")
-	if stored := must.Get(c.sdk.Get(within(t), "conv/1", 2)); len(stored.Attributes) > 0 {
-		t.Errorf("the cluster has %v", stored.Attributes)
+	for _, timeline := range []string{"conv/1", "conv/2"} {
+		must.Get(replica.Submit(time.Now(), device.Operation{Kind: device.Append, ID: "m", Timeline: timeline}))
+	}
+	alice.start()
+	for timeline, salts := range map[string]int{"conv/1": 0, "conv/2": 1} {
+		shown := alice.shows(timeline, "hi", "").Messages[1]
+		stored := must.Get(c.sdk.Get(within(t), tidemark.TimelineID(timeline), 2))
+		if len(stored.Attributes) != salts || len(shown.GetAttributes()) > 0 {
+			t.Errorf("%s has %v, and the app gets %v", timeline, stored.Attributes, shown.GetAttributes())
+		}
 	}
 }
 

@@ -277,8 +277,12 @@ func (o *Outbox) Echo(t *ledger.Timeline, m *pb.Message) {
 	o.anchor(t, m)
 }
 
-// saysTheSame compares by the hash of what was appended, which a later revision leaves alone.
+// saysTheSame compares by the hash of what was appended, which a later revision leaves alone. It leaves out a salt that
+// the cluster has added. If that salt is gone, the cluster's answer decides.
 func saysTheSame(op *record.Operation, m *pb.Message) bool {
+	if _, salted := op.Attributes[tidemark.SaltAttribute]; !salted {
+		m = record.MessageForApp(m)
+	}
 	return bytes.Equal(record.ContentHash(m), record.ContentHash(&pb.Message{
 		Sender: m.GetSender(), Type: op.Type, Payload: op.Payload, Attributes: op.Attributes,
 		ClientTime: parseTime(op.ClientTime),

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"maps"
-	"slices"
 
 	"tidemark"
 )
@@ -60,11 +59,14 @@ func WordsOf(text string) string {
 	return hex.EncodeToString(hash[:8])
 }
 
-// Content returns a hash of what a message says. It leaves out the times, the tags, SourceMarkup and SenderName.
+// Content returns a hash of what a message says. It leaves out the times, the tags, the salt, SourceMarkup and
+// SenderName.
 func Content(d tidemark.Draft) tidemark.ContentHash {
 	var kept tidemark.Attributes
 	for _, attribute := range d.Attributes {
-		if !slices.Contains([]string{SenderName, SourceTime, SourceMarkup, tidemark.TagsAttribute}, attribute.Key) {
+		switch attribute.Key {
+		case SenderName, SourceTime, SourceMarkup, tidemark.TagsAttribute, tidemark.SaltAttribute:
+		default:
 			kept = append(kept, attribute)
 		}
 	}
@@ -74,7 +76,7 @@ func Content(d tidemark.Draft) tidemark.ContentHash {
 }
 
 // Says reports whether a stored message has the type, body and attributes of the entry. For a messenger's export it
-// ignores what differs between two exports of one message. It always ignores the tags.
+// ignores what differs between two exports of one message. It always ignores the tags and the salt.
 func (e *Entry) Says(kind string, payload []byte, attributes map[string]string) bool {
 	return kind == e.Type && string(payload) == string(e.Payload) &&
 		maps.Equal(e.lasting(maps.Clone(attributes)), e.lasting(e.Attributes.Map()))
@@ -94,6 +96,7 @@ func (e *Entry) lasting(attributes map[string]string) map[string]string {
 	delete(attributes, SenderName)
 	delete(attributes, SourceTime)
 	delete(attributes, tidemark.TagsAttribute)
+	delete(attributes, tidemark.SaltAttribute)
 	if e.Words == "" {
 		return attributes
 	}

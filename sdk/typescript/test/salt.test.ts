@@ -82,6 +82,18 @@ test("attributes without room for a salt, and stored operations, are sent as the
   }
 });
 
+test("a message with the cluster's salt ends its operation before the answer does", async (t) => {
+  const store = new Memory();
+  await (await Replica.open(store, config)).submit(0, { kind: "append", timeline: "a", id: "m" });
+  const { device, stage, events } = await setUp(t, store);
+  const { fan_out: _, ...content } = (await stage.take("append")).append!;
+  const attributes = { [key]: "B".repeat(22) };
+  const m: Message = { ...content, attributes, seq_id: "1", server_time: "2026-01-02T03:04:05Z" };
+  stage.say({ messages: { messages: [{ ...m, digest: await chainDigest(await initialDigest("a"), m) }] } });
+  await events.find((e) => e.kind === "arrived");
+  assert.deepEqual(await until(device.outbox.bind(device), () => true), []);
+});
+
 test("an edit that merges keeps all but the salt, and shows before it is sent", async (t) => {
   const { device, stage, events } = await setUp(t);
   await device.send("a", { type: "image", payload: "caption", attributes: { file: "cat", alt: "a cat" } });

@@ -5,6 +5,7 @@ import { find, span } from "../../intervals.js";
 import { withContent } from "../../message.js";
 import { conflict, diverged, inherited, outdated, takesTimer, waits, writes, type Prepared } from "../../operation.js";
 import { revised } from "../../pending.js";
+import { saltAttribute, withoutSalt } from "../../salt.js";
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
 import { referringTo, tagsAttribute, tagsOf, threadOf } from "../../tags.js";
 import { earlier } from "../../terms.js";
@@ -347,7 +348,9 @@ export class Outbox {
 async function saysTheSame(op: Operation, m: Message): Promise<boolean> {
   if (op.target !== seqOf(m.revises)) return false;
   const appended = withContent({ sender: m.sender, client_time: op.clientTime }, op);
-  return op.kind !== "append" || (await contentHash(m)) === (await contentHash(appended));
+  // The cluster may have added a salt. If that is gone, the cluster's answer decides.
+  const stored = op.attributes?.[saltAttribute] === undefined ? withoutSalt(m) : m;
+  return op.kind !== "append" || (await contentHash(stored)) === (await contentHash(appended));
 }
 
 /** Notes that the device has written since it listed the participants. */
