@@ -19,7 +19,7 @@ import (
 // goes with the content. It follows from a seed that only the log entry has.
 
 // LevelSalts adds the seed of a log entry, and the rules for the retries of what the cluster has salted.
-const LevelSalts = LevelViews
+const LevelSalts uint32 = LevelViews
 
 // Seed is the random secret from which the salts of one log entry follow. The zero Seed gives no salts.
 type Seed [16]byte

@@ -35,6 +35,8 @@ type Config struct {
 	Volume Volume
 	// ShutdownTimeout bounds the closing of the parts.
 	ShutdownTimeout time.Duration
+	// Seed returns the seed of the salts in the next log entry. A test that must repeat itself replaces it.
+	Seed func() fsm.Seed
 	// Logger gets the log of all parts; nil discards it.
 	Logger *slog.Logger
 	// Fatal ends the process because going on would do harm. It must not return. Parts call it from any
@@ -88,6 +90,7 @@ func DefaultConfig() Config {
 		DiskReserve: 256 << 20,
 		// Longer than a transfer of leadership (2 s) and the calls in progress.
 		ShutdownTimeout: 15 * time.Second,
+		Seed:            randomSeed,
 	}
 	cfg.Raft.AppendEntry = fsm.AppendEntry
 	cfg.Raft.TimeOf = fsm.TimeOf

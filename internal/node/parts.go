@@ -133,7 +133,7 @@ func (n *Node) RaftConfig(p *Parts) raftnode.Config {
 	cfg.Machine = p.Machine
 	cfg.Budget = n.budget
 	cfg.Watched = append(p.Machine.Meters(), cfg.Watched...)
-	cfg.AppendEntry = seeding(cfg.AppendEntry, p.Machine.Level)
+	cfg.AppendEntry = seeding(cfg.AppendEntry, p.Machine.Level, n.cfg.Seed)
 	cfg.Steps = p.Machine.Steps
 	cfg.Weigh = p.Machine.Weigh
 	cfg.Rehearse = p.Machine.Rehearse

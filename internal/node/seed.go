@@ -7,17 +7,19 @@ import (
 	"tidemark/fsm"
 )
 
-// seeding returns an encoder of log entries that gives each a random seed, once the cluster has the level for that.
-func seeding(
-	encode func([]byte, time.Time, [][]byte) []byte, level func() uint32,
-) func([]byte, time.Time, [][]byte) []byte {
+type entryEncoder = func(b []byte, leaderTime time.Time, commands [][]byte) []byte
+
+// seeding returns an encoder that gives each log entry a seed, once the cluster has the level for that.
+func seeding(encode entryEncoder, level func() uint32, seed func() fsm.Seed) entryEncoder {
 	return func(b []byte, leaderTime time.Time, commands [][]byte) []byte {
-		b = encode(b, leaderTime, commands)
-		if level() < fsm.LevelSalts {
-			return b
+		if b = encode(b, leaderTime, commands); level() >= fsm.LevelSalts {
+			b = fsm.AppendSeed(b, seed())
 		}
-		var seed fsm.Seed
-		rand.Read(seed[:])
-		return fsm.AppendSeed(b, seed)
+		return b
 	}
+}
+
+func randomSeed() (seed fsm.Seed) {
+	rand.Read(seed[:])
+	return seed
 }

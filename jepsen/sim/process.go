@@ -129,6 +129,7 @@ func (p *process) config(files *crashfs.FS, log logMedium) node.Config {
 	n, options := p.node, &p.node.cluster.options
 	cfg := node.DefaultConfig()
 	p.configureRaft(&cfg.Raft)
+	cfg.Seed = func() fsm.Seed { return fsm.Seed{1} }
 	cfg.StoreDir = "store"
 	cfg.Store.FS = errorfs.Wrap(files, errorfs.InjectorFunc(p.storeOperation))
 	cfg.Store.BlockCacheBytes = 1 << 20

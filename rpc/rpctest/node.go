@@ -131,7 +131,8 @@ func (n *Node) config(initial map[string]string) node.Config {
 	// A test must not depend on the machine's free space, and a node that stepped aside would replace Raft,
 	// Server and Store under it.
 	cfg.DiskReserve = 0
-	cfg.ShutdownTimeout = 2 * patience // calls get half of it
+	cfg.ShutdownTimeout = 2 * patience                // calls get half of it
+	cfg.Seed = func() fsm.Seed { return fsm.Seed{1} } // the same calls then lead to the same digests
 	cfg.Logger = cfg.Raft.Logger
 	cfg.Fatal = func(err error) {
 		tb.Errorf("%s cannot go on: %v", n.ID, err)
