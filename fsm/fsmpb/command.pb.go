@@ -3887,9 +3887,11 @@ type EraseUser struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	User  []byte                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// Who asks for it, as in ChangeAccess.
-	Author        []byte `protobuf:"bytes,2,opt,name=author,proto3" json:"author,omitempty"`
-	AuthorIssued  uint64 `protobuf:"varint,3,opt,name=author_issued,json=authorIssued,proto3" json:"author_issued,omitempty"`
-	AuthorKey     []byte `protobuf:"bytes,4,opt,name=author_key,json=authorKey,proto3" json:"author_key,omitempty"`
+	Author       []byte `protobuf:"bytes,2,opt,name=author,proto3" json:"author,omitempty"`
+	AuthorIssued uint64 `protobuf:"varint,3,opt,name=author_issued,json=authorIssued,proto3" json:"author_issued,omitempty"`
+	AuthorKey    []byte `protobuf:"bytes,4,opt,name=author_key,json=authorKey,proto3" json:"author_key,omitempty"`
+	// The leader's wall clock, if the erasure also revokes the user's credentials. It needs feature level 22.
+	WallTime      uint64 `protobuf:"varint,5,opt,name=wall_time,json=wallTime,proto3" json:"wall_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3950,6 +3952,13 @@ func (x *EraseUser) GetAuthorKey() []byte {
 		return x.AuthorKey
 	}
 	return nil
+}
+
+func (x *EraseUser) GetWallTime() uint64 {
+	if x != nil {
+		return x.WallTime
+	}
+	return 0
 }
 
 // RecordErasure records how far the job of a user has come.
@@ -4752,13 +4761,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vTendDialogs\x12\x1b\n" +
 	"\tend_mutes\x18\x01 \x01(\x04R\bendMutes\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x1e\n" +
-	"\vskip_seq_id\x18\x03 \x01(\x04R\tskipSeqId\"{\n" +
+	"\vskip_seq_id\x18\x03 \x01(\x04R\tskipSeqId\"\x98\x01\n" +
 	"\tEraseUser\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x16\n" +
 	"\x06author\x18\x02 \x01(\fR\x06author\x12#\n" +
 	"\rauthor_issued\x18\x03 \x01(\x04R\fauthorIssued\x12\x1d\n" +
 	"\n" +
-	"author_key\x18\x04 \x01(\fR\tauthorKey\"\xe3\x02\n" +
+	"author_key\x18\x04 \x01(\fR\tauthorKey\x12\x1b\n" +
+	"\twall_time\x18\x05 \x01(\x04R\bwallTime\"\xe3\x02\n" +
 	"\rRecordErasure\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x04R\aversion\x12\x14\n" +
