@@ -33,6 +33,10 @@ type fakeStore struct {
 func (s *fakeStore) AlwaysFansOut(tidemark.TimelineID) (bool, error) { return false, s.recipientsErr }
 func (*fakeStore) WatchDialogs(func([]query.DialogNews))             {}
 
+// No timeline of it has participants, so each viewer sees all of them.
+func (s *fakeStore) SeenBy(query.Viewer) query.Sight { return s }
+func (*fakeStore) Sees([]tidemark.TimelineID) error  { return nil }
+
 var fakeHead = tidemark.Head{Timeline: "t", Number: 1, First: 1, Last: 10, Bytes: 100, CreatedTime: 1, LastTime: 10}
 
 func (s *fakeStore) GetHead(id tidemark.TimelineID) (tidemark.Head, uint64, error) {
