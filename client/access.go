@@ -190,6 +190,8 @@ type Decision struct {
 	Participant tidemark.Participant
 	// PrivateReadMarks reports that the participant may see only its own cursors.
 	PrivateReadMarks bool
+	// Subscriber reports that the participant is a reader in a channel, and must learn nothing about the others.
+	Subscriber bool
 }
 
 // Allowed returns all verbs that hold.
@@ -226,6 +228,7 @@ func (a *Access) DecideAs(
 	return Decision{
 		Verbs: verbsOf(reply.GetVerbs()), ParticipantVerbs: verbsOf(reply.GetParticipantVerbs()),
 		Participant: participantOf(reply.GetParticipant()), PrivateReadMarks: reply.GetPrivateReadMarks(),
+		Subscriber: reply.GetSubscriber(),
 	}, err
 }
 

@@ -21,9 +21,12 @@ type Explanation struct {
 	Inboxes    []tidemark.InboxEntry
 	// CursorCount is how many cursors the timeline has. DeliveredCount and ReadCount are how many
 	// of them have their Delivered and Read mark at the message or after it. Cursors are the first
-	// of those that DeliveredCount counts.
+	// of those that DeliveredCount counts. In a conversation they count each user once, and no user from whom the
+	// message was hidden.
 	CursorCount, DeliveredCount, ReadCount uint64
 	Cursors                                []Cursor
+	// User is set only by [Client.ExplainForUser].
+	User *ExplainedUser
 	// Truncated reports whether Inboxes or Cursors are incomplete.
 	Truncated bool
 	// PushedTo are sessions that are still open, and to which a gateway has pushed the message or an entry of one of
@@ -34,6 +37,15 @@ type Explanation struct {
 	Position tidemark.Position
 	// AppliedIndex is the applied index of the node that answered.
 	AppliedIndex uint64
+}
+
+// ExplainedUser says why one user has or lacks a message.
+type ExplainedUser struct {
+	Reach tidemark.Reach
+	// First is the first SeqID that the user may see, or 0 if the user is no participant.
+	First tidemark.SeqID
+	// Inbox is the message's entry in the user's inbox, if there is one and the caller may read that inbox.
+	Inbox *tidemark.InboxEntry
 }
 
 // Replica says whether a member has a message.
@@ -61,6 +73,28 @@ func (c *Client) ExplainByID(
 	return c.explain(ctx, &pb.ExplainRequest{Timeline: string(timeline), MessageId: string(id)})
 }
 
+// ExplainForUser is [Client.Explain], and also says why a user has or lacks the message. It names the message by its
+// id if seq is 0. A caller that sees the conversation as a participant may name only itself.
+func (c *Client) ExplainForUser(
+	ctx context.Context, timeline tidemark.TimelineID, seq tidemark.SeqID, id tidemark.MessageID,
+	user tidemark.Principal,
+) (Explanation, error) {
+	return c.explain(ctx, &pb.ExplainRequest{
+		Timeline: string(timeline), SeqId: uint64(seq), MessageId: string(id), User: string(user),
+	})
+}
+
+func explainedUserOf(u *pb.ExplainedUser) *ExplainedUser {
+	if u == nil {
+		return nil
+	}
+	user := &ExplainedUser{Reach: tidemark.Reach(u.GetReach()), First: tidemark.SeqID(u.GetFirstSeqId())}
+	if u.GetInbox() != nil {
+		user.Inbox = &inboxEntriesOf([]*pb.InboxEntry{u.GetInbox()})[0]
+	}
+	return user
+}
+
 func (c *Client) explain(ctx context.Context, request *pb.ExplainRequest) (Explanation, error) {
 	return do(ctx, c, call{name: "Explain"}, func(ctx context.Context, node *endpoint) (e Explanation, err error) {
 		var reply pb.ExplainResponse
@@ -80,6 +114,7 @@ func (c *Client) explain(ctx context.Context, request *pb.ExplainRequest) (Expla
 			PushedTo:       reply.GetPushedTo(),
 			Truncated:      reply.GetTruncated(),
 			Inboxes:        inboxEntriesOf(reply.GetInboxes()),
+			User:           explainedUserOf(reply.GetUser()),
 		}
 		for _, cursor := range reply.GetCursors() {
 			e.Cursors = append(e.Cursors, cursorOf(cursor))

@@ -123,6 +123,9 @@ type Cursor struct {
 	UpdatedTime time.Time
 	// Floor is the first SeqID that the reader may see, or 0 for all.
 	Floor tidemark.SeqID
+	// From is set in the cursors of a timeline. The marks are no receipt for the messages before it: those were hidden
+	// from the reader's user, or marked as read by its join.
+	From tidemark.SeqID
 	// Last is the last SeqID of the timeline. LastTime is the server time of the timeline's newest
 	// message in the results of ReaderCursors and Conversations, and of its last entry otherwise.
 	Last     tidemark.SeqID
@@ -290,6 +293,7 @@ func cursorOf(c *pb.Cursor) Cursor {
 		Read:        tidemark.SeqID(c.GetReadSeqId()),
 		UpdatedTime: timeOf(c.GetUpdatedAt()),
 		Floor:       tidemark.SeqID(c.GetFloorSeqId()),
+		From:        tidemark.SeqID(c.GetFromSeqId()),
 		Last:        tidemark.SeqID(c.GetLastSeqId()),
 		LastTime:    timeOf(c.GetLastServerTime()),
 		Unread:      c.GetUnread(),

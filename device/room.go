@@ -22,6 +22,20 @@ const (
 type Marks struct {
 	Delivered uint64 `json:"delivered"`
 	Read      uint64 `json:"read"`
+	// From is the first message that the marks cover, or 0 for all. Earlier messages were hidden from the user, or
+	// marked as read by its join. A mark that covers no message is 0.
+	From uint64 `json:"from,omitempty"`
+}
+
+// covering clears the marks that cover no message.
+func (m Marks) covering() Marks {
+	if m.Read < m.From {
+		m.Read = 0
+	}
+	if m.Delivered < m.From {
+		m.Delivered = 0
+	}
+	return m
 }
 
 // room is what goes on in a timeline on the screen.
@@ -52,6 +66,7 @@ type cursor interface {
 	GetReader() string
 	GetDeliveredSeqId() uint64
 	GetReadSeqId() uint64
+	GetFromSeqId() uint64
 }
 
 // mark reports whether a cursor has changed its user's marks. One of a list has the log index 0.
@@ -61,8 +76,9 @@ func (r *room) mark(c cursor, logIndex uint64) bool {
 	if device == "" && logIndex >= r.readAt[user] {
 		m.Read, r.readAt[user] = c.GetReadSeqId(), logIndex
 	}
+	m.From = max(m.From, c.GetFromSeqId())
 	m.Delivered = max(m.Delivered, m.Read, c.GetDeliveredSeqId())
-	if device == ledger.HiddenDevice || m == r.marks[user] {
+	if m = m.covering(); device == ledger.HiddenDevice || m == r.marks[user] {
 		return false
 	}
 	r.marks[user] = m
@@ -78,7 +94,9 @@ func (r *room) count(counts *pb.ReceiptCounts) {
 	r.counts = counts
 	r.listed = true
 	for _, m := range counts.GetHighest() {
-		r.marks[m.GetUser()] = Marks{Delivered: max(m.GetDeliveredSeqId(), m.GetReadSeqId()), Read: m.GetReadSeqId()}
+		r.marks[m.GetUser()] = Marks{
+			Delivered: max(m.GetDeliveredSeqId(), m.GetReadSeqId()), Read: m.GetReadSeqId(), From: m.GetFromSeqId(),
+		}
 	}
 }
 

@@ -305,7 +305,11 @@ func (t *transition) changeParticipants(id tidemark.TimelineID, p *participantPl
 			return err
 		}
 	}
-	return t.recordRemovals(id, append(removed, widened...))
+	subscribers, err := t.changedSubscribers(p)
+	if err != nil {
+		return err
+	}
+	return t.recordRemovals(id, slices.Concat(removed, widened, subscribers))
 }
 
 // editParticipant writes one record, brings the user's cursors in line with it, and tells the user.
@@ -313,6 +317,9 @@ func (t *transition) editParticipant(head *tidemark.Head, edit *participantEdit)
 	t.batch.PutParticipant(head, &edit.after)
 	if edit.after.Role == 0 {
 		return t.onRemoval(head, edit)
+	}
+	if err := t.skipReceipts(head, edit); err != nil {
+		return err
 	}
 	if err := t.onParticipant(head, edit); err != nil {
 		return err

@@ -48,13 +48,19 @@ func (t reacting) fanOut(
 			return fanOut, err
 		}
 	}
+	c, err := t.batch.Dialogs().Conversation(head.Timeline)
+	if err != nil {
+		return fanOut, err
+	}
 	inboxes := slices.Clone(a.FanOut.Inboxes)
 	for _, sender := range [quietInboxes]string{a.Draft.Sender, author} {
 		p, err := t.participant(head, true, sender)
 		if err != nil {
 			return fanOut, err
 		}
-		if p.Role != 0 && p.First <= target {
+		// An inbox entry names its sender, whom a subscriber must not learn.
+		hidden := t.batch.Level() >= LevelViews && c.IsSubscriber(p.Role) && !p.User.Owns(a.Draft.Sender)
+		if p.Role != 0 && p.First <= target && !hidden {
 			inboxes = append(inboxes, tidemark.InboxOf(p.User))
 		}
 	}

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -52,11 +53,11 @@ func TestAnOpenConversationCrossesTheThresholdOfCounts(t *testing.T) {
 		w.post("ann")
 		ann.story()
 		w.readBy(2, "cy")
-		ann.wants("receipts cy=2/2; receipt_counts 1 by 2 2 by 1")
+		ann.wants("receipts cy=2/2; receipt_counts 1 by 1")
 		cy, watcher := w.signedIn("cy", openQuietly, 2), w.settled("u2", `"watch": {"receipts": ["conv/1"]}`)
 		cy.wants("opened 2 by 1; caught_up")
 		w.readBy(2, "bob")
-		ann.wants("receipt_counts 1 by 2")
+		ann.wants("receipt_counts 1 by 1 2 by 2") // cy has joined after the first message
 		cy.wants("receipt_counts 2 by 2")
 		watcher.wants("receipt")
 		w.readBy(1, "bob#laptop")
@@ -195,7 +196,7 @@ func TestCountsAgreeWithTheCursors(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w, random := newWorld(t, 1, rpctest.Options{}), rand.New(rand.NewPCG(1, 1))
 		var last tidemark.SeqID
-		senders := map[uint64]string{}
+		senders, members := map[uint64]string{}, map[string]bool{}
 		for step := range 600 {
 			user := fmt.Sprint("u", random.IntN(30))
 			reader := tidemark.ReaderID(user + []string{"", "", "#a", "#b"}[random.IntN(4)])
@@ -204,6 +205,7 @@ func TestCountsAgreeWithTheCursors(t *testing.T) {
 			case step == 400:
 				must.Get(w.sdk.DeleteTimeline(within(t), "conv/1"))
 				clear(senders)
+				clear(members)
 				fallthrough
 			case step == 0:
 				w.invite("conv/1", tidemark.Join{User: "ann"})
@@ -212,11 +214,18 @@ func TestCountsAgreeWithTheCursors(t *testing.T) {
 				senders[uint64(last)] = user
 				last = w.post(user, fmt.Sprint("react/", last, "/a")).SeqID
 			case choice == 1:
-				w.invite("conv/1", tidemark.Join{User: tidemark.Principal(user)})
+				w.invite("conv/1", tidemark.Join{
+					User: tidemark.Principal(user), First: tidemark.SeqID(random.IntN(2)), MarkRead: random.IntN(2) == 0,
+				})
+				members[user] = true
 			case choice == 2:
 				w.expel(tidemark.Principal(user))
+				delete(members, user)
 			default:
-				must.Get(w.sdk.Rewind(within(t), reader, client.RewindItem{Timeline: "conv/1", Delivered: &mark, Read: &mark}))
+				_, err := w.sdk.Rewind(within(t), reader, client.RewindItem{Timeline: "conv/1", Delivered: &mark, Read: &mark})
+				if err != nil && (members[user] || !errors.Is(err, tidemark.ErrPermissionDenied)) { // as after a removal
+					t.Fatal(err)
+				}
 			}
 			w.compareCounts(senders)
 		}
@@ -231,10 +240,13 @@ func (w *world) compareCounts(senders map[uint64]string) {
 		return call.Reply.(*pb.ListCursorsResponse)
 	}
 	counts := list(new(uint32(0))).GetReceiptCounts()
-	read, stored := map[string]uint64{}, map[string]uint64{}
+	read, stored, from := map[string]uint64{}, map[string]uint64{}, map[string]uint64{}
 	for _, c := range list(nil).GetCursors() {
 		user := tidemark.UserOf(c.GetReader())
-		if stored[user] = max(stored[user], c.GetDeliveredSeqId()); user == c.GetReader() {
+		if from[user] = c.GetFromSeqId(); c.GetDeliveredSeqId() >= from[user] {
+			stored[user] = max(stored[user], c.GetDeliveredSeqId())
+		}
+		if user == c.GetReader() && c.GetReadSeqId() >= from[user] {
 			read[user] = c.GetReadSeqId()
 		}
 	}
@@ -242,7 +254,7 @@ func (w *world) compareCounts(senders map[uint64]string) {
 	for _, seq := range messages[max(0, len(messages)-20):] {
 		var got, want uint64
 		for user, mark := range read {
-			if mark >= seq && user != senders[seq] {
+			if from[user] <= seq && seq <= mark && user != senders[seq] {
 				want++
 			}
 		}

@@ -28,20 +28,27 @@ const (
 // device can delay it.
 type doubts struct {
 	credentials, watches bool
-	// timelines stay in doubt when the device unsubscribes, because their messages may be in the queue. Each has the
-	// lowest SeqId that may be in there.
-	timelines map[tidemark.TimelineID]tidemark.SeqID
+	// timelines stay in doubt when the device unsubscribes, because their messages may be in the queue.
+	timelines map[tidemark.TimelineID]queued
+}
+
+// queued bounds what the queue may show of a timeline: the entries from first on, as a subscriber sees them or not.
+type queued struct {
+	first      tidemark.SeqID
+	subscriber bool
 }
 
 func (d *doubts) any() bool { return d.credentials || d.watches || len(d.timelines) > 0 }
 
 func (d *doubts) add(sub *subscription) {
 	if d.timelines == nil {
-		d.timelines = map[tidemark.TimelineID]tidemark.SeqID{}
+		d.timelines = map[tidemark.TimelineID]queued{}
 	}
-	if first, doubted := d.timelines[sub.timeline]; !doubted || sub.first < first {
-		d.timelines[sub.timeline] = sub.first
+	q := queued{sub.first, sub.subscriber}
+	if other, doubted := d.timelines[sub.timeline]; doubted {
+		q = queued{min(q.first, other.first), q.subscriber && other.subscriber}
 	}
+	d.timelines[sub.timeline] = q
 }
 
 // isHeld is called with mu held.
@@ -156,9 +163,9 @@ func (s *session) resolve(d *doubts, token string) error {
 	}
 	questions, ctx := errgroup.WithContext(g.ctx)
 	questions.SetLimit(maxSessionChecks)
-	for timeline, first := range d.timelines {
+	for timeline, q := range d.timelines {
 		questions.Go(func() error {
-			err := g.inTurn(func() error { return s.mayGoOn(ctx, token, timeline, first) })
+			err := g.inTurn(func() error { return s.mayGoOn(ctx, token, timeline, q) })
 			if isRefusal(err) || err == (otherHistory{}) {
 				s.deny(timeline, err)
 				return nil
@@ -180,9 +187,9 @@ func (otherHistory) Error() string {
 }
 func (otherHistory) Unwrap() error { return tidemark.ErrStale }
 
-// mayGoOn returns nil if the holder of a token may still follow a timeline from a SeqId on. It also judges the receipts
+// mayGoOn returns nil if the holder of a token may still follow a timeline as it did. It also judges the receipts
 // of an open conversation anew.
-func (s *session) mayGoOn(ctx context.Context, token string, id tidemark.TimelineID, first tidemark.SeqID) error {
+func (s *session) mayGoOn(ctx context.Context, token string, id tidemark.TimelineID, q queued) error {
 	sub := s.subscriptionTo(id) // a later one may have a newer permit than this answer
 	d, err := s.gateway.may(ctx, token, tidemark.VerbTail, id)
 	receipts := !s.gateway.cluster.secure || s.gateway.showsReceipts(&d)
@@ -194,7 +201,7 @@ func (s *session) mayGoOn(ctx context.Context, token string, id tidemark.Timelin
 	if !receipts {
 		s.out.remove(func(f *frame) bool { return f.content.GetReceipt() == nil && f.watched() == string(id) })
 	}
-	if err == nil && max(d.First(tidemark.VerbTail), 1) != max(first, 1) {
+	if err == nil && (max(d.First(tidemark.VerbTail), 1) != max(q.first, 1) || isSubscriber(&d) != q.subscriber) {
 		return otherHistory{}
 	}
 	return err

@@ -189,7 +189,7 @@ func (s *session) supplyPulled(answer *pb.SyncResponse) {
 func (s *session) writeGap(rest gap) error {
 	g := s.gateway
 	for !rest.empty() {
-		read, err := g.gaps.read(g.ctx, g.cluster.own, rest)
+		read, err := g.gaps.read(g.ctx, g.cluster, rest, s.user)
 		switch {
 		case err != nil && isFinal(g.door.Problem(err)),
 			errors.Is(err, tidemark.ErrArchiveUnavailable), errors.Is(err, tidemark.ErrArchiveDamaged):
@@ -212,19 +212,42 @@ func (s *session) writeGap(rest gap) error {
 // reaction can be redacted. It is safe for concurrent use.
 type gapReads struct{ inFlight singleflight.Group }
 
-// read returns a frame with the beginning of a gap, or nil if that is trimmed.
-func (r *gapReads) read(ctx context.Context, cluster *client.Client, g gap) (*frame, error) {
+// gapRead is the beginning of a gap, with its frame.
+type gapRead struct {
+	excerpt
+	frame *frame
+	// ofChannel says that the reader may be a subscriber, or may have been one.
+	ofChannel bool
+}
+
+// read returns a user's frame with the beginning of a gap, or nil if that is trimmed.
+func (r *gapReads) read(ctx context.Context, c *cluster, g gap, user string) (*frame, error) {
 	shared, err, _ := r.inFlight.Do(fmt.Sprint(g), func() (any, error) {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
-		page, err := cluster.Read(ctx, g.timeline, client.From(g.first),
+		page, err := c.own.Read(ctx, g.timeline, client.From(g.first),
 			client.Limit(int(min(g.last-g.first+1, gapMessages))), client.MaxBytes(maxBacklogBytes))
 		if err != nil || len(page.Messages) == 0 || page.Messages[0].SeqID != g.first {
 			return nil, relay.Told(err)
 		}
-		e := excerpt{timeline: g.timeline, messages: page.Messages, previous: page.PreviousDigest}
-		return e.frame()
+		read := &gapRead{excerpt: excerpt{timeline: g.timeline, messages: page.Messages, previous: page.PreviousDigest}}
+		if c.secure {
+			settings, err := c.own.Conversation(ctx, g.timeline)
+			if err != nil {
+				return nil, relay.Told(err)
+			}
+			read.ofChannel = settings.WithoutFanOut
+		}
+		read.frame, err = read.excerpt.frame()
+		return read, err
 	})
-	f, _ := shared.(*frame)
-	return f, err
+	read, _ := shared.(*gapRead)
+	if err != nil || read == nil {
+		return nil, err
+	}
+	if !read.ofChannel {
+		return read.frame, nil
+	}
+	own, _ := read.anonymized(user)
+	return own.frame()
 }

@@ -89,6 +89,8 @@ type subscription struct {
 	shard   *shard
 	isInbox bool
 	screen  *screen
+	// subscriber says that the user is in the audience of a channel.
+	subscriber bool
 	// These are those of pb.Follow.
 	withoutReactions, background bool
 

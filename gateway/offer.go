@@ -25,6 +25,10 @@ type offer struct {
 // subscription gets a head later.
 func (o offer) make() bool {
 	s := o.sub.session
+	if o.sub.subscriber && o.news.page != nil {
+		own := o.shown.forSubscriber(s.user, o.news)
+		o.shown, o.news = own.shown, own.news
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {

@@ -141,7 +141,7 @@ func marksOf(page *pb.ListCursorsResponse) (marks []*pb.Receipt) {
 	for _, c := range page.GetCursors() {
 		marks = append(marks, &pb.Receipt{
 			Reader: c.GetReader(), DeliveredSeqId: c.GetDeliveredSeqId(), ReadSeqId: c.GetReadSeqId(),
-			FloorSeqId: c.GetFloorSeqId(),
+			FloorSeqId: c.GetFloorSeqId(), FromSeqId: c.GetFromSeqId(),
 		})
 	}
 	return marks

@@ -57,6 +57,8 @@ type excerpt struct {
 	crowded bool
 	// oldest is the lowest SeqId whose content they may show, or 0 if there are none.
 	oldest tidemark.SeqID
+	// anonymous is nil until a subscriber of a channel has needed it.
+	anonymous *anonymous
 }
 
 // excerpt returns messages that continue the feed.
@@ -92,6 +94,7 @@ func (e *excerpt) end() place {
 // part returns the messages between two indexes.
 func (e *excerpt) part(from, to int) excerpt {
 	part := *e
+	part.anonymous = nil
 	if part.messages = e.messages[from:to]; to-from < len(e.messages) {
 		part.encoded = nil
 	}

@@ -92,7 +92,7 @@ func (s *session) readWithPermits(user string, calls []readCall, timelines []tid
 func decisionOf(can *pb.CanResponse) client.Decision {
 	return client.Decision{
 		Verbs: verbsOf(can.GetVerbs()), ParticipantVerbs: verbsOf(can.GetParticipantVerbs()),
-		PrivateReadMarks: can.GetPrivateReadMarks(),
+		PrivateReadMarks: can.GetPrivateReadMarks(), Subscriber: can.GetSubscriber(),
 		Participant: tidemark.Participant{
 			Role:  tidemark.ParticipantRole(can.GetParticipant().GetRole()),
 			First: tidemark.SeqID(can.GetParticipant().GetFirstSeqId()),

@@ -92,6 +92,7 @@ func (s *session) subscribe(sub *subscription) error {
 		g.metrics.resumes.Inc()
 	}
 	sub.first = permit.First(tidemark.VerbTail)
+	sub.subscriber = isSubscriber(&permit.Decision)
 	sub.isInbox = sub.timeline == tidemark.InboxOf(tidemark.Principal(s.user))
 	skips := !sub.newest && sub.from.seq < sub.first-1
 	if skips {

@@ -278,6 +278,7 @@
 //
 //	version u8  role u8  first seq uvarint  joined time i64
 //	digest of the entry before the first one, only if first seq is above 1
+//	seq up to which its marks are no receipt uvarint, unless it is 0
 //
 // Conversation record:
 //

@@ -66,13 +66,29 @@ func (v *view) explainInboxes(e *query.Explained, limit int) error {
 	return nil
 }
 
+// explainCursors counts cursors. In a conversation it counts users, each by its first cursor that has the message. That
+// is the user's own cursor if the user has read the message.
 func (v *view) explainCursors(e *query.Explained, limit int) error {
-	return v.scanCursors(&e.Head, "", func(c *tidemark.Cursor) bool {
-		e.CursorCount++
-		if c.Read >= e.Message.SeqID {
+	settings, err := v.conversation(e.Head.Number)
+	if err != nil {
+		return err
+	}
+	seq, hasMessage := e.Message.SeqID, map[string]bool{}
+	return v.scanCursors(&e.Head, "", 0, func(c *tidemark.Cursor) bool {
+		has, counted := hasMessage[c.Reader.User()]
+		if has || c.From > seq {
+			return true
+		}
+		if settings.Version != 0 {
+			hasMessage[c.Reader.User()] = c.Delivered >= seq
+		}
+		if !counted {
+			e.CursorCount++
+		}
+		if c.Read >= seq {
 			e.ReadCount++
 		}
-		if c.Delivered < e.Message.SeqID {
+		if c.Delivered < seq {
 			return true
 		}
 		e.DeliveredCount++

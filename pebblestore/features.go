@@ -285,6 +285,14 @@ func (b *Batch) onCursorMove(number uint64, before, now *tidemark.Cursor) {
 	b.noteMove(number, before, now)
 }
 
+// onParticipantRecord is called for each write and deletion of a participant's record, with the record before it.
+func (b *Batch) onParticipantRecord(number uint64, before *participantRecord) {
+	b.moves = append(b.moves, cursorMove{
+		number: number, reader: tidemark.ReaderID(before.User), after: b.engine.Index(),
+		ofParticipant: true, before: before.receiptsFrom(),
+	})
+}
+
 // onNewCursor is called when a reader gets a cursor in one more timeline.
 func (b *Batch) onNewCursor(reader tidemark.ReaderID) {
 	b.store.newDevices.note(reader, b.engine.Index())

@@ -69,7 +69,7 @@ func (s sight) eachCursor(
 		return err
 	}
 	*applied = v.index
-	return v.scanCursors(&h, after, func(c *tidemark.Cursor) bool { return c.Read < readAtLeast || visit(&h, *c) })
+	return v.scanCursors(&h, after, readAtLeast, func(c *tidemark.Cursor) bool { return visit(&h, *c) })
 }
 
 // CursorsByReader lists the cursors of a reader in the order of their timelines' numbers, with unread counts. The

@@ -50,12 +50,17 @@ type participantRecord struct {
 	tidemark.Participant
 	// previous means nothing unless First is above that of the timeline.
 	previous tidemark.Digest
+	// skipped is the last entry for which the participant's marks are no receipt, apart from those before First.
+	skipped tidemark.SeqID
 }
 
 func appendParticipant(b []byte, p *participantRecord) []byte {
 	b = binary.AppendUvarint(append(b, recordVersion, byte(p.Role)), uint64(p.First))
 	if b = appendTime(b, p.JoinedTime); p.First > 1 {
 		b = append(b, p.previous[:]...)
+	}
+	if p.skipped != 0 {
+		b = binary.AppendUvarint(b, uint64(p.skipped))
 	}
 	return b
 }
@@ -70,6 +75,10 @@ func decodeParticipant(key, record []byte) (p participantRecord, err error) {
 	p.First = tidemark.SeqID(d.uvarint())
 	if p.JoinedTime = d.time(); p.First > 1 {
 		p.previous = d.digest()
+	}
+	if len(d.rest) > 0 {
+		p.skipped = tidemark.SeqID(d.uvarint())
+		d.bad = d.bad || p.skipped == 0
 	}
 	d.bad = d.bad || p.Role == 0 || p.Role > tidemark.Moderator || p.First == 0
 	return p, d.finish(key)
@@ -259,18 +268,18 @@ func (b *Batch) PutConversation(number uint64, c *tidemark.Conversation) {
 // PutParticipant writes a participant with its entries in the user's index and in the change feed. One without a
 // role is deleted.
 func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
-	record := participantRecord{Participant: *p, previous: h.Digest}
-	if b.err == nil && p.Role != 0 && p.First <= h.Last {
-		var err error
+	if b.err != nil {
+		return
+	}
+	before, err := b.view.participantRecord(h, p.User)
+	record := participantRecord{Participant: *p, previous: h.Digest, skipped: before.skipped}
+	if err == nil && p.Role != 0 && p.First <= h.Last {
 		if record.previous, err = b.view.digestBefore(h, p.First); isArchived(err) {
 			// The caller has asked for the digest before a new first entry, so this one is not new.
-			var before participantRecord
-			before, err = b.view.participantRecord(h, p.User)
-			record.previous = before.previous
+			record.previous, err = before.previous, nil
 		}
-		b.fail(err)
 	}
-	if b.err != nil {
+	if b.fail(err); b.err != nil {
 		return
 	}
 	number := h.Number
@@ -278,19 +287,25 @@ func (b *Batch) PutParticipant(h *tidemark.Head, p *tidemark.Participant) {
 	if row := b.store.writer.sent.find(b.sentName(number, string(p.User))); row != nil {
 		row.role = 0
 	}
-	if p.Role == 0 {
-		b.engine.Delete(appendParticipantKey(b.key[:0], number, p.User))
-		b.engine.Delete(appendParticipationKey(b.key[:0], p.User, p.Timeline))
-		b.putRemoval(p.User, number)
-	} else {
-		b.value = appendParticipant(b.value[:0], &record)
-		b.engine.Set(appendParticipantKey(b.key[:0], number, p.User), b.value)
-		b.engine.Set(appendParticipationKey(b.key[:0], p.User, p.Timeline), b.value)
-	}
+	b.putParticipantRecord(number, &before, &record)
 	b.changes = append(b.changes, query.ChangeRun{
 		Kind: tidemark.ChangeParticipant, Timeline: number, Seq: p.First, Count: 1, User: p.User, Role: p.Role,
 		Actor: b.entry.actor,
 	})
+}
+
+// putParticipantRecord replaces a record in both tables. One without a role is deleted.
+func (b *Batch) putParticipantRecord(number uint64, before, p *participantRecord) {
+	b.onParticipantRecord(number, before)
+	if p.Role == 0 {
+		b.engine.Delete(appendParticipantKey(b.key[:0], number, p.User))
+		b.engine.Delete(appendParticipationKey(b.key[:0], p.User, p.Timeline))
+		b.putRemoval(p.User, number)
+		return
+	}
+	b.value = appendParticipant(b.value[:0], p)
+	b.engine.Set(appendParticipantKey(b.key[:0], number, p.User), b.value)
+	b.engine.Set(appendParticipationKey(b.key[:0], p.User, p.Timeline), b.value)
 }
 
 // deleteConversation deletes what a range deletion does not reach of a timeline's participants.
@@ -354,7 +369,7 @@ func (s *Store) Participant(
 }
 
 // Participants pages the participants of a timeline in byte order, after a user ("" for the start). It returns
-// ErrTimelineNotFound if the timeline does not exist.
+// ErrTimelineNotFound if the timeline does not exist. The subscriber of a channel sees only itself.
 func (s sight) Participants(
 	id tidemark.TimelineID, after tidemark.Principal, limit int,
 ) (page query.ParticipantPage, err error) {
@@ -375,6 +390,14 @@ func (s sight) Participants(
 		return page, err
 	}
 	if page.RecipientsVersion, _, err = v.recipientSet(h.Number); err != nil {
+		return page, err
+	}
+	switch subscriber, err := v.subscriberIn(id, h.Number); {
+	case err != nil || (subscriber != "" && subscriber <= after):
+		return page, err
+	case subscriber != "":
+		own, err := v.participant(&h, subscriber)
+		page.Participants = []tidemark.Participant{own}
 		return page, err
 	}
 	page.Participants, err = v.participants(&h, after, limit+1)

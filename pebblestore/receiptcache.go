@@ -14,20 +14,23 @@ const (
 	maxPendingMoves, leastPendingMoves = 1 << 18, 256
 )
 
-// cursorMove is a change of the marks of one cursor. One without a reader stands for the deletion of all cursors.
+// cursorMove is a change of the marks of one cursor, or of the record of its user. One without a reader stands for the
+// deletion of all cursors.
 type cursorMove struct {
 	number uint64
 	reader tidemark.ReaderID
 	// Views beyond the applied index after have the move.
-	after                       uint64
-	readBefore, read, delivered tidemark.SeqID
+	after uint64
+	// before is the read mark before the move, or with ofParticipant the user's Cursor.From.
+	before        tidemark.SeqID
+	ofParticipant bool
 }
 
 // noteMove is called for each write of a cursor. One that does not exist has no marks.
 func (b *Batch) noteMove(number uint64, before, now *tidemark.Cursor) {
 	if before.Read != now.Read || before.Delivered < now.Delivered {
 		b.moves = append(b.moves,
-			cursorMove{number, before.Reader, b.engine.Index(), before.Read, now.Read, now.Delivered})
+			cursorMove{number: number, reader: before.Reader, after: b.engine.Index(), before: before.Read})
 	}
 }
 

@@ -52,7 +52,11 @@ func openReaderCount(s sight, id tidemark.TimelineID, above uint64) (*readerCoun
 	if err == nil {
 		c, err = v.conversation(h.Number)
 	}
-	if err != nil || uint64(c.Count) <= above || c.PrivateReadMarks && v.limited(id) {
+	var sole tidemark.Principal
+	if err == nil {
+		sole, err = v.soleReader(&h, &c)
+	}
+	if err != nil || uint64(c.Count) <= above || sole != "" {
 		v.close()
 		return nil, err
 	}
@@ -100,18 +104,20 @@ func (r *readerCount) newestMessages() (messages []tidemark.SeqID, floor tidemar
 
 // update brings a tally to the state of the view, and returns its highest marks.
 func (r *readerCount) update(cached *cachedTally, floor tidemark.SeqID) (highest []query.UserMarks, err error) {
-	v, number := r.view, r.head.Number
-	moves, whole := v.store.receipts.take(number, cached, v.index)
+	v, h := r.view, &r.head
+	moves, whole := v.store.receipts.take(h.Number, cached, v.index)
 	if t := cached.tally; whole && t != nil && t.floor <= floor {
-		t.advance(moves, floor)
-		if highest, known, err := t.highest(&v.rows, number); known || err != nil {
+		if err := t.advance(v, h, moves, floor); err != nil {
+			return nil, err
+		}
+		if highest, known, err := t.highest(v, h); known || err != nil {
 			return highest, err
 		}
 	}
-	if cached.tally, err = scanTally(&v.rows, number, floor); err != nil {
+	if cached.tally, err = scanTally(v, h, floor); err != nil {
 		return nil, err
 	}
-	highest, _, err = cached.tally.highest(&v.rows, number)
+	highest, _, err = cached.tally.highest(v, h)
 	return highest, err
 }
 
@@ -122,8 +128,8 @@ func (r *readerCount) readersOf(seq tidemark.SeqID, t *readerTally) (uint64, err
 	if err != nil || users == 0 || m.Sender == "" {
 		return users, err
 	}
-	sender, _, err := r.view.storedCursor(r.head.Number, tidemark.ReaderID(tidemark.UserOf(m.Sender)))
-	if sender.Read >= seq {
+	sender, err := r.view.marksOfUser(&r.head, tidemark.UserOf(m.Sender))
+	if sender.From <= seq && seq <= sender.Read {
 		users--
 	}
 	return users, err

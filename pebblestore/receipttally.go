@@ -15,62 +15,103 @@ const shownLeaders, keptLeaders = 2, 12
 
 // readerTally sums up the cursors of a conversation, in a size that does not depend on their number.
 type readerTally struct {
-	// users counts the users by their read marks, from the SeqID floor on. That is never 0.
-	users           map[tidemark.SeqID]uint64
+	// steps has, from the SeqID floor on, how many more users have read an entry than the next. floor is never 0.
+	steps           map[tidemark.SeqID]int64
 	floor           tidemark.SeqID
 	read, delivered leaders
 }
 
 // scanTally makes a tally from all cursors of a timeline.
-func scanTally(v *rows, number uint64, floor tidemark.SeqID) (*readerTally, error) {
-	t := &readerTally{users: map[tidemark.SeqID]uint64{}, floor: floor}
-	return t, v.cursors(number, "", "", func(c *tidemark.Cursor) bool {
-		t.apply(cursorMove{reader: c.Reader, read: c.Read, delivered: c.Delivered})
+func scanTally(v *view, h *tidemark.Head, floor tidemark.SeqID) (*readerTally, error) {
+	t := &readerTally{steps: map[tidemark.SeqID]int64{}, floor: floor}
+	return t, v.scanReceipts(h, "", "", func(c *tidemark.Cursor) bool {
+		marks := query.UserMarks{User: c.Reader.User(), Delivered: c.Delivered, From: c.From}
+		if isUser(c.Reader) {
+			marks.Read = c.Read
+		}
+		t.add(marks)
 		return true
 	})
 }
 
-func (t *readerTally) apply(m cursorMove) {
-	t.delivered.raise(m.reader.User(), m.delivered)
-	if !isUser(m.reader) {
+func (t *readerTally) add(marks query.UserMarks) {
+	t.count(marks, 1)
+	marks = receiptsOf(marks)
+	t.delivered.raise(marks.User, marks.Delivered)
+	t.read.raise(marks.User, marks.Read)
+}
+
+// count adds a number of users who have read the entries from marks.From to marks.Read.
+func (t *readerTally) count(marks query.UserMarks, users int64) {
+	if marks.Read < max(t.floor, marks.From) {
 		return
 	}
-	t.read.raise(string(m.reader), m.read)
-	if m.readBefore >= t.floor {
-		t.users[m.readBefore]--
-	}
-	if m.read >= t.floor {
-		t.users[m.read]++
+	t.steps[marks.Read] += users
+	if marks.From > t.floor {
+		t.steps[marks.From-1] -= users
 	}
 }
 
-// advance applies moves, and forgets the marks before a SeqID that is not below the floor.
-func (t *readerTally) advance(moves []cursorMove, floor tidemark.SeqID) {
+// receiptsOf clears the marks that are a receipt for no message.
+func receiptsOf(marks query.UserMarks) query.UserMarks {
+	if marks.Read < marks.From {
+		marks.Read = 0
+	}
+	if marks.Delivered < marks.From {
+		marks.Delivered = 0
+	}
+	return marks
+}
+
+// advance brings the users of some moves to their state in a view. It forgets the marks before a SeqID that is not
+// below the floor.
+func (t *readerTally) advance(v *view, h *tidemark.Head, moves []cursorMove, floor tidemark.SeqID) error {
 	t.floor = floor
-	for _, m := range moves {
-		t.apply(m)
+	before := map[string]query.UserMarks{}
+	for _, m := range slices.Backward(moves) { // undoing them leads to the marks that the tally has
+		user := m.reader.User()
+		marks, known := before[user]
+		if !known {
+			var err error
+			if marks, err = v.marksOfUser(h, user); err != nil {
+				return err
+			}
+			t.add(marks)
+		}
+		if m.ofParticipant {
+			marks.From = m.before
+		} else if isUser(m.reader) {
+			marks.Read = m.before
+		}
+		before[user] = marks
 	}
-	maps.DeleteFunc(t.users, func(mark tidemark.SeqID, users uint64) bool { return mark < floor || users == 0 })
+	for _, marks := range before {
+		t.count(marks, -1)
+	}
+	maps.DeleteFunc(t.steps, func(mark tidemark.SeqID, users int64) bool { return mark < floor || users == 0 })
+	return nil
 }
 
-// reached counts the users whose read mark is not below a SeqID.
-func (t *readerTally) reached(seq tidemark.SeqID) (sum uint64) {
-	for mark, users := range t.users {
+// reached counts the users who have read an entry.
+func (t *readerTally) reached(seq tidemark.SeqID) uint64 {
+	var sum int64
+	for mark, users := range t.steps {
 		if mark >= seq {
 			sum += users
 		}
 	}
-	return sum
+	return uint64(sum)
 }
 
 // highest returns the leaders of both kinds, or false if the tally has lost too many of them.
-func (t *readerTally) highest(v *rows, number uint64) (highest []query.UserMarks, known bool, err error) {
+func (t *readerTally) highest(v *view, h *tidemark.Head) (highest []query.UserMarks, known bool, err error) {
 	for _, l := range []*leaders{&t.read, &t.delivered} {
 		for at := 0; at < min(shownLeaders, len(l.list)); {
-			marks, err := marksOfUser(v, number, l.list[at].user)
+			marks, err := v.marksOfUser(h, l.list[at].user)
 			if err != nil {
 				return nil, false, err
 			}
+			marks = receiptsOf(marks)
 			mark := marks.Delivered
 			if l == &t.read {
 				mark = marks.Read
@@ -87,20 +128,6 @@ func (t *readerTally) highest(v *rows, number uint64) (highest []query.UserMarks
 		}
 	}
 	return highest, true, nil
-}
-
-func marksOfUser(v *rows, number uint64, user string) (query.UserMarks, error) {
-	own, _, err := v.storedCursor(number, tidemark.ReaderID(user))
-	marks := query.UserMarks{User: user, Delivered: own.Delivered, Read: own.Read}
-	if err != nil {
-		return marks, err
-	}
-	devices := tidemark.ReaderID(user + "#")
-	err = v.cursors(number, devices, devices, func(c *tidemark.Cursor) bool {
-		marks.Delivered = max(marks.Delivered, c.Delivered)
-		return true
-	})
-	return marks, err
 }
 
 // leaders are the users with the highest marks of one kind. A mark in there may have fallen since, so each is

@@ -17,6 +17,8 @@ type sources struct {
 	ids map[uint64]tidemark.TimelineID
 	// origin is that of the content that was filled in last.
 	origin origin
+	// subscribers has the results of view.subscriberIn, by number.
+	subscribers map[uint64]tidemark.Principal
 	sourceFeatures
 }
 
@@ -34,6 +36,10 @@ func (v *view) openSources() *sources {
 // revises. All content that a sight returns passes through here.
 func (v *view) decode(timeline tidemark.TimelineID, key, record []byte) (tidemark.Message, error) {
 	m, err := v.decodeWhole(timeline, key, record)
+	if err == nil && m.Silent && m.Source == nil {
+		number, _, _ := splitMessageKey(key)
+		err = v.hideReactor(&m, number)
+	}
 	if err == nil && v.expired != nil {
 		number, _, _ := splitMessageKey(key)
 		err = v.expired.withhold(&m, number, v.openSources())

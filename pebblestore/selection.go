@@ -44,6 +44,14 @@ func (v *view) newSelection(
 		s.options.WithoutReactions = true
 		s.options.WithoutExpired = true
 	}
+	if r.Sender != "" {
+		// Where a page ends would tell a subscriber which reactions are that sender's.
+		subscriber, err := v.subscriberIn(page.Head.Timeline, page.Head.Number)
+		if err != nil {
+			return s, err
+		}
+		s.options.WithoutReactions = s.options.WithoutReactions || (subscriber != "" && !subscriber.Owns(r.Sender))
+	}
 	if s.entries, err = v.counter(&page.Head); err != nil {
 		return s, err
 	}

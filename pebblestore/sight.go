@@ -3,7 +3,6 @@ package pebblestore
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -192,38 +191,4 @@ func (v *view) narrowListed(h *tidemark.Head) (hidden bool, err error) {
 		return true, nil
 	}
 	return false, err
-}
-
-// scanCursors visits the cursors of a timeline that the viewer may see, after a reader ("" for the start), until
-// visit returns false.
-func (v *view) scanCursors(h *tidemark.Head, after tidemark.ReaderID, visit func(*tidemark.Cursor) bool) error {
-	var settings tidemark.Conversation
-	viewer, only := v.viewerIn(h.Timeline), ""
-	if viewer != "" {
-		var err error
-		if settings, err = v.conversation(h.Number); err != nil {
-			return err
-		}
-	}
-	if settings.PrivateReadMarks {
-		only = string(viewer)
-	}
-	prefix := tidemark.ReaderID(only)
-	from := prefix
-	if after != "" && after >= prefix {
-		from = after + "\x00"
-	}
-	if !strings.HasPrefix(string(from), only) {
-		return nil // all of them come before it
-	}
-	return v.cursors(h.Number, prefix, from, func(c *tidemark.Cursor) bool {
-		c.Timeline = h.Timeline
-		if settings.PrivateDeletions && !viewer.Owns(string(c.Reader)) {
-			if _, hides := hiderOf(c.Reader); hides || c.Delivered == 0 && !isUser(c.Reader) {
-				return true // it exists only for its floor
-			}
-			c.Floor = 0
-		}
-		return only != "" && c.Reader.User() != only || visit(c)
-	})
 }

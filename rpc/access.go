@@ -19,8 +19,11 @@ import (
 func (s *Server) ChangeAccess(
 	ctx context.Context, req *tidemarkv1.ChangeAccessRequest,
 ) (*tidemarkv1.ChangeAccessResponse, error) {
-	return write(ctx, s, req, parseAccessChange, (*service.Service).ChangeAccess, toChangeAccessResponse,
-		(*leaderConnection).ChangeAccess)
+	change := (*service.Service).ChangeAccess
+	if rotation := req.GetRotateKey(); rotation != nil && rotation.GetLifetime() == nil {
+		change = (*service.Service).RotateKeepingLifetime
+	}
+	return write(ctx, s, req, parseAccessChange, change, toChangeAccessResponse, (*leaderConnection).ChangeAccess)
 }
 
 func parseAccessChange(req *tidemarkv1.ChangeAccessRequest) (c *tidemark.AccessChange, err error) {
@@ -184,7 +187,8 @@ func toCanResponse(d service.Decision) *tidemarkv1.CanResponse {
 	reply := &tidemarkv1.CanResponse{Verbs: d.Verbs.Names(), ParticipantVerbs: d.ParticipantVerbs.Names()}
 	if d.Participant.Role != 0 {
 		reply.Participant = toParticipant(&d.Participant)
-		reply.PrivateReadMarks = d.Conversation.PrivateReadMarks
+		reply.Subscriber = d.Conversation.IsSubscriber(d.Participant.Role)
+		reply.PrivateReadMarks = d.Conversation.PrivateReadMarks || reply.Subscriber
 	}
 	return reply
 }

@@ -61,6 +61,7 @@ func toCursor(c *tidemark.Cursor, h *tidemark.Head) *tidemarkv1.Cursor {
 		DeliveredSeqId: uint64(c.Delivered),
 		ReadSeqId:      uint64(c.Read),
 		FloorSeqId:     uint64(c.Floor),
+		FromSeqId:      uint64(c.From),
 		UpdatedAt:      toTimestamp(c.UpdatedTime),
 		LastSeqId:      uint64(h.Last),
 		LastServerTime: toTimestamp(h.LastTime),

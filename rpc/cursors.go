@@ -162,6 +162,7 @@ func toReceiptCounts(c *query.ReceiptCounts) *tidemarkv1.ReceiptCounts {
 	for _, marks := range c.Highest {
 		counts.Highest = append(counts.Highest, &tidemarkv1.UserMarks{
 			User: marks.User, DeliveredSeqId: uint64(marks.Delivered), ReadSeqId: uint64(marks.Read),
+			FromSeqId: uint64(marks.From),
 		})
 	}
 	return counts

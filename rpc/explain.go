@@ -30,6 +30,13 @@ func parseExplain(req *tidemarkv1.ExplainRequest) (*service.ExplainRequest, erro
 	}, nil
 }
 
+func toExplainedInbox(entry *tidemark.InboxEntry) *tidemarkv1.InboxEntry {
+	if entry == nil {
+		return nil
+	}
+	return &tidemarkv1.InboxEntry{Inbox: string(entry.Inbox), SeqId: uint64(entry.SeqID), Gone: entry.Gone}
+}
+
 func toExplainResponse(e service.Explanation) *tidemarkv1.ExplainResponse {
 	reply := &tidemarkv1.ExplainResponse{
 		LogIndex:       e.Index,
@@ -42,9 +49,13 @@ func toExplainResponse(e service.Explanation) *tidemarkv1.ExplainResponse {
 		AppliedIndex:   e.AppliedIndex,
 	}
 	setMessages(reply, wire.ExplainMessage, sentRoom, e.Message)
-	for _, entry := range e.Inboxes {
-		reply.Inboxes = append(reply.Inboxes,
-			&tidemarkv1.InboxEntry{Inbox: string(entry.Inbox), SeqId: uint64(entry.SeqID), Gone: entry.Gone})
+	for i := range e.Inboxes {
+		reply.Inboxes = append(reply.Inboxes, toExplainedInbox(&e.Inboxes[i]))
+	}
+	if u := e.User; u != nil {
+		reply.User = &tidemarkv1.ExplainedUser{
+			Reach: tidemarkv1.Reach(u.Reach), FirstSeqId: uint64(u.First), Inbox: toExplainedInbox(u.Inbox),
+		}
 	}
 	for i := range e.Cursors {
 		reply.Cursors = append(reply.Cursors, toCursor(&e.Cursors[i], &e.Head))

@@ -152,8 +152,11 @@ func (s *Server) acked(ctx context.Context, a *service.Ack, acked *service.Acked
 	})
 	how := switchboard.Ack{LogIndex: acked.Position.Index, OfUser: ofUser, ByReader: s.service.IsReader(ctx, a.Reader)}
 	for i := range acked.Cursors {
-		own := &acked.Cursors[i]
-		switch public, shown := acked.Public(i); {
+		own := new(acked.Cursors[i])
+		public, shown := acked.Public(i)
+		own.From = s.service.ReceiptsFrom(own)
+		public.From = own.From
+		switch {
 		case !shown:
 			s.board.AckedInPrivate(own, nil, how)
 		case public != *own:

@@ -187,6 +187,7 @@ export interface CanResponse {
   participant_verbs: string[];
   participant?: Participant;
   private_read_marks: boolean;
+  subscriber: boolean;
 }
 
 export interface ChangeAccessRequest {
@@ -662,6 +663,7 @@ export interface ExplainRequest {
   max_bytes: number;
   without_content: boolean;
   without_replicas: boolean;
+  user: string;
 }
 
 export interface ExplainResponse {
@@ -678,6 +680,7 @@ export interface ExplainResponse {
   applied_index: string;
   truncated: boolean;
   pushed_to: Session[];
+  user?: ExplainedUser;
 }
 
 export interface FindUserRequest {
@@ -1408,6 +1411,7 @@ export interface Cursor {
   preview?: Preview;
   unread_mentions: string;
   next_mention_seq_id: string;
+  from_seq_id: string;
 }
 
 export interface TimelineError {
@@ -1503,6 +1507,12 @@ export interface Replica {
   reachable: boolean;
   applied_index: string;
   has_message: boolean;
+}
+
+export interface ExplainedUser {
+  reach: Reach;
+  first_seq_id: string;
+  inbox?: InboxEntry;
 }
 
 export interface UserTrace {
@@ -1877,6 +1887,19 @@ export interface Gap {
   digest: string;
 }
 
+export type Reach =
+  | "REACH_UNSPECIFIED"
+  | "REACH_NEVER_TOOK_PART"
+  | "REACH_REMOVED"
+  | "REACH_JOINED_LATER"
+  | "REACH_MARKED_AT_JOIN"
+  | "REACH_CLEARED"
+  | "REACH_NOT_FETCHED"
+  | "REACH_NOT_IN_INBOX"
+  | "REACH_IN_INBOX"
+  | "REACH_DELIVERED"
+  | "REACH_READ";
+
 export interface MessagePlace {
   timeline: string;
   seq_id: string;
@@ -1914,6 +1937,7 @@ export interface UserMarks {
   user: string;
   delivered_seq_id: string;
   read_seq_id: string;
+  from_seq_id: string;
 }
 
 export type NotificationLevel =

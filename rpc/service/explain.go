@@ -2,11 +2,13 @@ package service
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog/cluster"
+	"tidemark/rpc/internal/wholestore"
 )
 
 // ExplainRequest asks what became of a message, by its SeqID or else by its ID.
@@ -29,6 +31,8 @@ type ExplainRequest struct {
 // Explanation is the answer to an ExplainRequest.
 type Explanation struct {
 	query.Explained
+	// User is nil unless the request names one.
+	User *query.ExplainedUser
 	// Replicas are the members, with whether each has the message.
 	Replicas []Replica
 	// Truncated says that there are more inboxes or cursors than are listed.
@@ -55,17 +59,18 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	}
 	// An operator keeps its own view, or it could not ask about a message that is hidden from the user.
 	var reader tidemark.ReaderID
-	if onlyAsUser(p, tidemark.VerbRead, r.Timeline) {
+	if onlyAsUser(p, tidemark.VerbRead, r.Timeline) || (p.ForUsers() != p && isInbox(r.Timeline)) {
 		reader = tidemark.ReaderID(r.User)
 	}
-	sight := s.guard.history.sight(forEnvelopes(ctx, r.WithoutContent), viewerOfMessages(p, reader, r.WithoutContent))
-	if e.Explained, err = sight.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems); err != nil {
+	hides := func(inbox tidemark.TimelineID) bool {
+		ofAnother := reader != "" && query.OwnerOf(inbox) != string(reader)
+		return ofAnother || p.ForUsers().On(inbox)&either(tidemark.VerbRead, r.WithoutContent) == 0
+	}
+	viewer := viewerOfMessages(p, reader, r.WithoutContent)
+	if e.Explained, e.User, err = s.explain(ctx, r, viewer, !hides(tidemark.InboxOf(r.User))); err != nil {
 		return e, s.guard.refusal(ctx, err)
 	}
-	e.Inboxes = slices.DeleteFunc(e.Inboxes, func(entry tidemark.InboxEntry) bool {
-		ofAnother := reader != "" && query.OwnerOf(entry.Inbox) != string(reader)
-		return ofAnother || p.ForUsers().On(entry.Inbox)&either(tidemark.VerbRead, r.WithoutContent) == 0
-	})
+	e.Inboxes = slices.DeleteFunc(e.Inboxes, func(entry tidemark.InboxEntry) bool { return hides(entry.Inbox) })
 	if r.WithoutContent {
 		e.Message, e.Head = envelopeOf(&e.Message), outlineOf(&e.Head)
 	}
@@ -77,7 +82,57 @@ func (s *Service) Explain(ctx context.Context, r *ExplainRequest) (e Explanation
 	return e, nil
 }
 
+// explain asks the store. Unless the caller sees the inbox of the request's user, the answer does not depend on that
+// inbox, whose deliveries could tell whom the user has blocked.
+func (s *Service) explain(
+	ctx context.Context, r *ExplainRequest, viewer *query.Viewer, seesInbox bool,
+) (query.Explained, *query.ExplainedUser, error) {
+	sight := s.guard.history.sight(forEnvelopes(ctx, r.WithoutContent), viewer)
+	if r.User == "" {
+		e, err := sight.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems)
+		return e, nil, err
+	}
+	e, err := sight.Explain(r.Timeline, r.SeqID, r.ID, math.MaxInt)
+	if err != nil {
+		return e, nil, err
+	}
+	var inbox *tidemark.InboxEntry
+	isUsers := func(entry tidemark.InboxEntry) bool { return entry.Inbox == tidemark.InboxOf(r.User) }
+	if at := slices.IndexFunc(e.Inboxes, isUsers); at >= 0 && seesInbox {
+		inbox = new(e.Inboxes[at])
+	}
+	e.Inboxes = e.Inboxes[:min(len(e.Inboxes), r.MaxItems)]
+	e.Cursors = e.Cursors[:min(len(e.Cursors), r.MaxItems)]
+	receipts, ok := s.guard.history.stored(viewer).(query.ReceiptSight)
+	if !ok {
+		return e, nil, wholestore.ErrPartial
+	}
+	user, err := receipts.ExplainUser(r.Timeline, e.Message.SeqID, r.User, inbox)
+	if user.Reach == tidemark.ReachNotInInbox && !seesInbox {
+		user.Reach = tidemark.ReachNotFetched
+	}
+	return e, &user, err
+}
+
+// ReceiptsFrom returns the From of a cursor that has just moved. If the store cannot tell, the marks are no receipt.
+func (s *Service) ReceiptsFrom(c *tidemark.Cursor) tidemark.SeqID {
+	receipts, ok := s.guard.history.stored(nil).(query.ReceiptSight)
+	if !ok || !c.Timeline.HasDialogs() {
+		return 0
+	}
+	from, err := receipts.ReceiptsFrom(c.Timeline, tidemark.Principal(c.Reader.User()))
+	if err != nil {
+		return c.Delivered + 1
+	}
+	return from
+}
+
 func (r *ExplainRequest) validate() error {
+	if r.User != "" {
+		if err := r.User.Validate("user"); err != nil {
+			return err
+		}
+	}
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return err
 	}
@@ -121,6 +176,9 @@ func replicas(members []cluster.Member, index, applied uint64) []Replica {
 func (e *Explanation) shorten(maxBytes int) {
 	const perMember = 512 // ids and addresses
 	room := roomFor(maxBytes - e.Message.ReplyBytes() - perMember*len(e.Replicas))
+	if e.User != nil && e.User.Inbox != nil {
+		room -= inboxBytes(e.User.Inbox)
+	}
 	half := room / 2
 	for i := range e.Inboxes {
 		size := inboxBytes(&e.Inboxes[i])

@@ -46,7 +46,7 @@ func receiptOf(c *tidemark.Cursor, how Ack) *pb.Receipt {
 	return &pb.Receipt{
 		Timeline: strings.Clone(string(c.Timeline)), Reader: strings.Clone(string(c.Reader)),
 		DeliveredSeqId: uint64(c.Delivered), ReadSeqId: uint64(c.Read), FloorSeqId: uint64(c.Floor),
-		LogIndex: how.LogIndex, ByReader: how.ByReader,
+		FromSeqId: uint64(c.From), LogIndex: how.LogIndex, ByReader: how.ByReader,
 	}
 }
 

@@ -1,7 +1,7 @@
 import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
 import { useVerb } from "../action.js";
-import type { ExplainResponse, Message as Entry } from "../api.js";
+import type { ExplainedUser, ExplainResponse, Message as Entry } from "../api.js";
 import { call, settings } from "../client.js";
 import { Content, Reveal } from "../content.js";
 import { command, count, hex } from "../format.js";
@@ -56,6 +56,22 @@ function Way({ of: e }: { of: ExplainResponse }) {
   );
 }
 
+function reachText({ reach, first_seq_id }: ExplainedUser): string {
+  const texts: Record<string, string> = {
+    REACH_NEVER_TOOK_PART: "is no participant, and no removal is on record",
+    REACH_REMOVED: "was removed",
+    REACH_JOINED_LATER: `joined later, at #${first_seq_id}`,
+    REACH_MARKED_AT_JOIN: "got it as history from before the join",
+    REACH_CLEARED: "has cleared it",
+    REACH_NOT_FETCHED: "has not fetched it from the timeline. To see the inbox, you need inspect on it",
+    REACH_NOT_IN_INBOX: "did not get it in the inbox, and no device has fetched it",
+    REACH_IN_INBOX: "got it in the inbox, but no device has fetched it",
+    REACH_DELIVERED: "has it on a device",
+    REACH_READ: "has read it",
+  };
+  return texts[reach] ?? reach;
+}
+
 function Revealed({ of: { timeline, seq_id } }: { of: Entry }) {
   return (
     <Show of={useLoad((signal) => call("TimelineService/Get", { timeline, seq_id }, signal))}>
@@ -72,11 +88,11 @@ function Trace({ of: { log_index, message } }: { of: ExplainResponse }) {
   return <>If it was traced: {url ? <a href={url} target="_blank" rel="noreferrer">{attribute}</a> : attribute}</>;
 }
 
-function Explained({ timeline, seq, id }: Params) {
+function Explained({ timeline, seq, id, user }: Params) {
   const [[shown, setShown], [asked, setAsked]] = [useState(false), useState(0)];
   // This page is not live, because Explain reads all cursors and asks every member and gateway.
   const explained = useLoad((signal) => call("TimelineService/Explain",
-    { timeline, seq_id: seq, message_id: id, max_items: pageSize, without_content: true }, signal), [asked]);
+    { timeline, seq_id: seq, message_id: id, user, max_items: pageSize, without_content: true }, signal), [asked]);
   return (
     <Show of={explained}>
       {(e) => {
@@ -85,6 +101,7 @@ function Explained({ timeline, seq, id }: Params) {
         return (
           <>
             <Section title="Its way" tools={<button onClick={() => setAsked(asked + 1)}>Ask again</button>}>
+              {e.user && <p><strong>{user}</strong> {reachText(e.user)}.</p>}
               <Way of={e} />
               {e.truncated && <Note>All are counted, but at most {pageSize} inboxes and readers are named.</Note>}
               <small class="soft">Stored and read go by the cursors of this timeline. An inbox has its own.</small>
@@ -118,6 +135,7 @@ export const Message = ({ params }: { params: Params }) => (
     <Form
       fields={{
         timeline: { label: "Timeline", required: true }, seq: { label: "SeqId" }, id: { label: "or message id" },
+        user: { label: "For the user" },
       }}
       values={params} button="Explain" send={(values) => go("message", values)}
     />

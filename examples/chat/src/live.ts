@@ -77,8 +77,13 @@ export class Live {
     return [...this.#marks.keys()];
   }
 
+  /** Returns those of the users whose marks can be a receipt for a message: they have not joined after it. */
+  addressed(users: string[], seq: number): string[] {
+    return users.filter((user) => (this.#marks.get(user)?.from ?? 0) <= seq);
+  }
+
   /** Returns those of the users who have read a message, or who have stored it on a device. */
-  reached(users: string[], mark: keyof Marks, seq: number): string[] {
-    return users.filter((user) => (this.#marks.get(user)?.[mark] ?? 0) >= seq);
+  reached(users: string[], mark: "delivered" | "read", seq: number): string[] {
+    return this.addressed(users, seq).filter((user) => (this.#marks.get(user)?.[mark] ?? 0) >= seq);
   }
 }

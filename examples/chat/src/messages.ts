@@ -143,6 +143,6 @@ function receipt(c: Conversation, seq: number): HTMLElement {
     return h("details", { class: "receipt" }, h("summary", { "data-readers": seq }, `Read by ${counts[seq]}`),
       c.account.live.readers.get(seq) ?? "…");
   }
-  const summary = h("summary", {}, `Read by ${read.length} of ${c.others.length}`);
+  const summary = h("summary", {}, `Read by ${read.length} of ${c.account.live.addressed(c.others, seq).length}`);
   return h("details", { class: "receipt" }, summary, read.join(", "));
 }

@@ -19,8 +19,9 @@ export interface Line {
 }
 
 function progressOf(seq: number, others: Marks[]): string {
-  if (others.some((marks) => marks.read >= seq)) return "Read";
-  return others.some((marks) => marks.delivered >= seq) ? "Delivered" : "Sent";
+  const covering = others.filter(({ from = 0 }) => from <= seq);
+  if (covering.some((marks) => marks.read >= seq)) return "Read";
+  return covering.some((marks) => marks.delivered >= seq) ? "Delivered" : "Sent";
 }
 
 export function lineOfMessage(m: Message, user: string, others: Marks[]): Line {

@@ -10,9 +10,8 @@ import (
 // SubscribeToOffers adds a user to a channel of promotions, and creates the channel if need be.
 func SubscribeToOffers(ctx context.Context, c *client.Client, id tidemark.TimelineID, user tidemark.Principal) error {
 	_, err := c.SetParticipants(ctx, id, tidemark.ParticipantChange{
-		Add:              []tidemark.Join{{User: user, Role: tidemark.Reader}},
-		FanOut:           new(false),
-		PrivateReadMarks: new(true),
+		Add:    []tidemark.Join{{User: user, Role: tidemark.Reader}},
+		FanOut: new(false),
 	})
 	if err != nil {
 		return err

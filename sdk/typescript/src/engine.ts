@@ -48,6 +48,11 @@ export const firstStatus: Status = {
 export interface Marks {
   delivered: number;
   read: number;
+  /**
+   * The first message that the marks cover, unless they cover all. Earlier messages were hidden from the user, or
+   * marked as read by its join. A mark that covers no message is 0.
+   */
+  from?: number;
 }
 
 /** Wish is the arguments of a tab's watch. */

@@ -399,7 +399,10 @@ export interface VerifyRequest {
 export interface ListCursorsRequest {
   timeline?: string;
   reader?: string;
-  /** With timeline: only cursors with at least this read_seq_id. */
+  /**
+   * With timeline: only cursors with at least this read_seq_id. In a conversation these are the readers of that
+   * message: the cursors of users, and not of devices, whose from_seq_id is not after it.
+   */
   read_at_least?: string;
   /** With timeline: no cursors in the reply, only their count. Takes no page_token. */
   count_only?: boolean;
@@ -1014,6 +1017,8 @@ export interface Receipt {
   log_index?: string;
   /** The reader's user has acknowledged it, and nobody in its place. */
   by_reader?: boolean;
+  /** As in Cursor. */
+  from_seq_id?: string;
 }
 
 export interface Presence {
@@ -1329,6 +1334,11 @@ export interface Cursor {
   /** Only with unread: how many of those messages have the tag @USER or @all, and the oldest of them, or 0. */
   unread_mentions?: string;
   next_mention_seq_id?: string;
+  /**
+   * Only in the cursors of a timeline: the marks are no receipt for the messages before this SeqId. Those were hidden
+   * from the reader's user, or marked as read by its join. It is 0 if the marks cover all messages.
+   */
+  from_seq_id?: string;
 }
 
 /** TimelineError says which timeline of a call for many failed, and why. */
@@ -1640,6 +1650,8 @@ export interface UserMarks {
   user?: string;
   delivered_seq_id?: string;
   read_seq_id?: string;
+  /** As in Cursor. */
+  from_seq_id?: string;
 }
 
 /**

@@ -17,7 +17,7 @@ export function onInput(device: Device, conversation: string, draft: string) {
 
 export function showTicks(device: Device, conversation: string, to: string, seq: number, draw: (text: string) => void) {
   return device.receipts(conversation, (marks) => {
-    const { delivered, read } = marks[to] ?? { delivered: 0, read: 0 };
-    draw(read >= seq ? "read" : delivered >= seq ? "delivered" : "sent");
+    const { delivered, read, from = 0 } = marks[to] ?? { delivered: 0, read: 0 };
+    draw(from > seq ? "sent" : read >= seq ? "read" : delivered >= seq ? "delivered" : "sent");
   });
 }

@@ -9,7 +9,7 @@ export class Receipts {
   open = false;
   /** Where the listing of the cursors goes on, unless it is complete or in flight. */
   nextPage?: string = "";
-  readonly #byReader = new Map<string, Marks & { logIndex: number }>();
+  readonly #byReader = new Map<string, Required<Marks> & { logIndex: number }>();
   /** Counts the restarts. A listing from before one is void. */
   #round = 0;
   #learnt = false;
@@ -23,21 +23,26 @@ export class Receipts {
   byUser(): Record<string, Marks> | undefined {
     if (!this.#learnt) return undefined;
     const users = new Map<string, Marks>();
-    for (const [reader, { delivered, read }] of this.#byReader) {
+    for (const [reader, { delivered, read, from }] of this.#byReader) {
       const user = userOf(reader);
       const marks = users.get(user) ?? { delivered: 0, read: 0 };
       if (reader === user) marks.read = read;
       marks.delivered = Math.max(marks.delivered, delivered, marks.read);
+      if (from > (marks.from ?? 0)) marks.from = from;
       users.set(user, marks);
+    }
+    for (const marks of users.values()) {
+      for (const mark of ["delivered", "read"] as const) if (marks[mark] < (marks.from ?? 0)) marks[mark] = 0;
     }
     return Object.fromEntries(users);
   }
 
   /** A listed cursor has no log index, so it never replaces a live receipt. A read mark may fall. */
-  take({ reader = "", delivered_seq_id, read_seq_id, log_index }: Receipt): void {
+  take({ reader = "", delivered_seq_id, read_seq_id, from_seq_id, log_index }: Receipt): void {
     const logIndex = num(log_index);
     if (reader.endsWith("#tidemark.hidden") || logIndex < (this.#byReader.get(reader)?.logIndex ?? 0)) return;
-    this.#byReader.set(reader, { delivered: num(delivered_seq_id), read: num(read_seq_id), logIndex });
+    const marks = { delivered: num(delivered_seq_id), read: num(read_seq_id), from: num(from_seq_id), logIndex };
+    this.#byReader.set(reader, marks);
     this.#learnt = true;
     this.changed();
   }

@@ -1,7 +1,9 @@
 package datacmd
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -13,23 +15,20 @@ import (
 
 func explainCommand(a *kit.App) *cobra.Command {
 	var seq uint64
-	var id string
+	var id, user string
 	cmd := &cobra.Command{
 		Use:   "explain TIMELINE SEQ-ID | --message-id ID",
 		Short: "Trace a message",
 		Long: `Show where a message is in the Raft log, which inboxes have it, to which connected devices it was pushed,
-which cursors are past it, and which nodes have applied it.`,
+which cursors are past it, and which nodes have applied it. In a conversation, the cursors count each user once.
+With --user, also show why that user has or lacks the message.`,
 		Example: "  tidemark explain conv/42 --message-id 0198c3f0-0000-7000-8000-000000000000",
 		Args:    timelineAndSeq,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			timeline := tidemark.TimelineID(args[0])
-			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
-				var e client.Explanation
-				if cmd.Flags().Changed("message-id") {
-					e, err = c.ExplainByID(ctx, timeline, tidemark.MessageID(id))
-				} else {
-					e, err = c.Explain(ctx, timeline, tidemark.SeqID(seq))
-				}
+			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				e, err := c.ExplainForUser(ctx, timeline, tidemark.SeqID(seq), tidemark.MessageID(id),
+					tidemark.Principal(user))
 				if err != nil {
 					return err
 				}
@@ -39,6 +38,7 @@ which cursors are past it, and which nodes have applied it.`,
 	}
 	cmd.Flags().Uint64Var(&seq, "seq", 0, seqUsage)
 	cmd.Flags().StringVar(&id, "message-id", "", "`id` of the message")
+	cmd.Flags().StringVar(&user, "user", "", "say why this `user` has or lacks the message")
 	cmd.MarkFlagsOneRequired("seq", "message-id")
 	cmd.MarkFlagsMutuallyExclusive("seq", "message-id")
 	return cmd
@@ -54,6 +54,7 @@ type explanationDocument struct {
 	DeliveredCount uint64               `json:"delivered_count,string"`
 	ReadCount      uint64               `json:"read_count,string"`
 	Cursors        []cursorDocument     `json:"cursors,omitempty"`
+	User           *reachDocument       `json:"user,omitempty"`
 	Truncated      bool                 `json:"truncated,omitempty"`
 	Replicas       []replicaDocument    `json:"replicas"`
 	Position       []byte               `json:"position"`
@@ -64,6 +65,12 @@ type inboxEntryDocument struct {
 	Inbox string `json:"inbox"`
 	SeqID uint64 `json:"seq_id,string"`
 	Gone  bool   `json:"gone,omitempty"`
+}
+
+type reachDocument struct {
+	Reach      string              `json:"reach"`
+	FirstSeqID uint64              `json:"first_seq_id,omitempty,string"`
+	Inbox      *inboxEntryDocument `json:"inbox,omitempty"`
 }
 
 type pushDocument struct {
@@ -94,6 +101,12 @@ func printExplanation(a *kit.App, e *client.Explanation) error {
 	for _, entry := range e.Inboxes {
 		document.Inboxes = append(document.Inboxes,
 			inboxEntryDocument{string(entry.Inbox), uint64(entry.SeqID), entry.Gone})
+	}
+	if u := e.User; u != nil {
+		document.User = &reachDocument{Reach: u.Reach.String(), FirstSeqID: uint64(u.First)}
+		if entry := u.Inbox; entry != nil {
+			document.User.Inbox = &inboxEntryDocument{string(entry.Inbox), uint64(entry.SeqID), entry.Gone}
+		}
 	}
 	for _, s := range e.PushedTo {
 		document.PushedTo = append(document.PushedTo,
@@ -150,6 +163,9 @@ func explanationRows(t *kit.Table, e *client.Explanation) {
 	if more := e.DeliveredCount - uint64(len(e.Cursors)); more > 0 {
 		t.Row("  CURSOR", "…", "and", more, "more")
 	}
+	if e.User != nil {
+		t.Row("USER", reachText(e.User))
+	}
 	for _, r := range e.Replicas {
 		switch {
 		case !r.Reachable:
@@ -160,6 +176,25 @@ func explanationRows(t *kit.Table, e *client.Explanation) {
 			t.Row("NODE", r.NodeID, "may not have applied it", "up to", r.AppliedIndex)
 		}
 	}
+}
+
+var reachTexts = map[tidemark.Reach]string{
+	tidemark.ReachNeverTookPart: "is no participant, and no removal is on record",
+	tidemark.ReachRemoved:       "was removed",
+	tidemark.ReachMarkedAtJoin:  "got it as history from before the join",
+	tidemark.ReachCleared:       "has cleared it",
+	tidemark.ReachNotFetched:    "has not fetched it from the timeline; to see the inbox, you need read on it",
+	tidemark.ReachNotInInbox:    "did not get it in the inbox, and no device has fetched it",
+	tidemark.ReachInInbox:       "got it in the inbox, but no device has fetched it",
+	tidemark.ReachDelivered:     "has it on a device",
+	tidemark.ReachRead:          "has read it",
+}
+
+func reachText(u *client.ExplainedUser) string {
+	if u.Reach == tidemark.ReachJoinedLater {
+		return fmt.Sprintf("joined later, at #%d", u.First)
+	}
+	return cmp.Or(reachTexts[u.Reach], u.Reach.String())
 }
 
 func presence(gone bool) string {

@@ -103,6 +103,8 @@ data class Receipt(
     val reader: String = "",
     val deliveredSeqId: Long = 0,
     val readSeqId: Long = 0,
+    /** The marks are no receipt for the messages before this SeqId. */
+    val fromSeqId: Long = 0,
 )
 
 /** How many devices of a user are online. */

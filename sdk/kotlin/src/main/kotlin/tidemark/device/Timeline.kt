@@ -82,9 +82,9 @@ data class Totals(
     val mutedMentions: Long = 0,
 )
 
-/** How far a user has got and read a conversation. */
+/** How far a user has got and read a conversation. The marks are no receipt for the messages before [from]. */
 @Serializable
-data class Marks(val delivered: Long = 0, val read: Long = 0)
+data class Marks(val delivered: Long = 0, val read: Long = 0, val from: Long = 0)
 
 /** A change of the user's settings in a conversation. What is null stays. */
 @Serializable
