@@ -111,6 +111,13 @@ func (q *query) page(ctx context.Context, reader *snapshot, v *sight) ([]rank, u
 		if err != nil {
 			return nil, 0, err
 		}
+		outdated, err := v.prepare(ctx, candidates)
+		if outdated && err == nil {
+			candidates, total, err = q.first(ctx, reader, v, after, n)
+		}
+		if err != nil {
+			return nil, 0, err
+		}
 		for _, r := range candidates {
 			timeline := timelineOf(r.ID)
 			if _, known := v.judge(timeline); !known {

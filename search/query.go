@@ -107,6 +107,11 @@ func validate(r *pb.SearchRequest) error {
 			return tidemark.Invalid(f.name, "must be valid UTF-8")
 		}
 	}
+	if reader := tidemark.ReaderID(r.GetReader()); reader != "" {
+		if err := reader.Validate("reader"); err != nil {
+			return err
+		}
+	}
 	bytes := 0
 	for key, value := range r.GetAttributes() {
 		bytes += len(key) + len(value)
