@@ -49,10 +49,11 @@ function options<T>(fields: is.Fields<T>): is.Check {
   };
 }
 
-export const streamOptions = options<api.StreamOptions>({ signal });
+export const tailOptions = options<api.StreamOptions & api.AsReader>({ signal, reader: is.text });
 export const appendOptions = options<api.AppendOptions>(forAppend);
 export const callOptions = options<api.CallOptions>(forCall);
 export const readOptions = options<api.ReadOptions>(forRead);
+export const getOptions = options<api.ReadOptions & api.AsReader>({ ...forRead, reader: is.text });
 export const pageOptions = options<api.PageOptions>(forPages);
 
 const selection: is.Fields<api.MessageSelection> = {
@@ -138,7 +139,11 @@ export const after: is.Check = (field, value) => {
   if (value !== "now") (is.isRecord(value) ? afterMessage : is.count)(field, value);
 };
 
-export const followOptions = options<api.StreamOptions & { after: After }>({ signal, after });
+export const followOptions = options<api.StreamOptions & api.AsReader & { after: After }>({
+  signal,
+  after,
+  reader: is.text,
+});
 
 /** Returns the check of an object or a Map whose keys are timelines. */
 function byTimeline(item: is.Check): is.Check {

@@ -12,6 +12,7 @@ import type { Method, Reply, Request } from "./methods.js";
 import { Nodes } from "./nodes.js";
 import type {
   AppendOptions,
+  AsReader,
   BlocksChange,
   CallOptions,
   ChangesOptions,
@@ -129,11 +130,12 @@ export class Client {
   }
 
   /** Returns the message with a SeqId or, for any string, with a message id. */
-  async get(timeline: string, message: Count | string, options?: ReadOptions): Promise<pb.Message> {
+  async get(timeline: string, message: Count | string, options?: ReadOptions & AsReader): Promise<pb.Message> {
     is.text("timeline", timeline);
     if (typeof message !== "string") is.count("message", message);
+    if (options !== undefined) shapes.getOptions("", options);
     const by = typeof message === "string" ? { messageId: message } : { seqId: toCount("seqId", message) };
-    return (await this.call("get", { timeline, ...by }, options)).message!;
+    return (await this.#call("get", { timeline, ...by, reader: options?.reader }, options ?? {})).message!;
   }
 
   /**
@@ -202,12 +204,12 @@ export class Client {
   /** Follows up to 100,000 timelines on one stream, each after its own start. It waits out failures of nodes. */
   tail(
     timelines: Readonly<Record<string, Loose<After>>> | Map<string, Loose<After>>,
-    options: StreamOptions = {},
+    options: StreamOptions & AsReader = {},
   ): AsyncGenerator<TailEvent, void> {
     shapes.starts("timelines", timelines);
-    shapes.streamOptions("", options);
+    shapes.tailOptions("", options);
     const starts = types.isMap(timelines) ? [...timelines] : Object.entries(timelines);
-    return tail(this.#nodes, this.#session, starts, options.signal);
+    return tail(this.#nodes, this.#session, starts, options);
   }
 
   /**
@@ -218,11 +220,11 @@ export class Client {
    */
   async *follow(
     timeline: string,
-    options: StreamOptions & { after?: Loose<After> } = {},
+    options: StreamOptions & AsReader & { after?: Loose<After> } = {},
   ): AsyncGenerator<pb.Message, void> {
     is.text("timeline", timeline);
     shapes.followOptions("", options);
-    for await (const event of tail(this.#nodes, this.#session, [[timeline, options.after ?? 0]], options.signal)) {
+    for await (const event of tail(this.#nodes, this.#session, [[timeline, options.after ?? 0]], options)) {
       if (event.kind === "error") throw event.error;
       if (event.kind === "messages") yield* event.messages;
     }

@@ -6,6 +6,7 @@ import { Failure, fromItem, fromRpc, invalid, silence } from "./failure.js";
 import * as pb from "./generated/timeline.js";
 import { withJson } from "./json.js";
 import { Backoff, type Node, type Nodes, onAbort, throwIfAborted } from "./nodes.js";
+import type { AsReader, StreamOptions } from "./options.js";
 import type { Session } from "./session.js";
 import { type Count, type Loose, toCount } from "./values.js";
 
@@ -107,6 +108,7 @@ class Subscription {
   constructor(
     private readonly timeline: string,
     after: Loose<After>,
+    private readonly reader: string | undefined,
   ) {
     if (typeof after === "object") {
       this.seqId = toCount("after.seqId", after.seqId);
@@ -117,9 +119,9 @@ class Subscription {
   }
 
   request(tag: bigint): pb.TailSubscription {
-    const { timeline, seqId, digest } = this;
+    const { timeline, reader, seqId, digest } = this;
     const start = seqId === undefined ? { newest: true } : { afterSeqId: seqId };
-    return pb.TailSubscription.fromPartial({ tag, timeline, ...start, digests: digest && [{ seqId, digest }] });
+    return pb.TailSubscription.fromPartial({ tag, timeline, reader, ...start, digests: digest && [{ seqId, digest }] });
   }
 
   /** Moves past the event. After a Failure the subscription is where it was. */
@@ -165,10 +167,10 @@ export async function* tail(
   nodes: Nodes,
   session: Session,
   timelines: readonly (readonly [string, Loose<After>])[],
-  signal: AbortSignal | undefined,
+  { signal, reader }: StreamOptions & AsReader,
 ): AsyncGenerator<TailEvent, void> {
   if (timelines.length < 1 || timelines.length > 100_000) throw invalid("timelines", "must be 1 to 100000");
-  const subscriptions = new Map(timelines.map((start, at) => [BigInt(at + 1), new Subscription(...start)]));
+  const subscriptions = new Map(timelines.map((start, at) => [BigInt(at + 1), new Subscription(...start, reader)]));
 
   function start(node: Node, metadata: Metadata): ClientReadableStream<pb.TailResponse> {
     const call = node.stub.tail(metadata);

@@ -71,7 +71,16 @@ export interface MessageSelection {
   withoutReplies?: boolean;
   /** Leaves out the messages whose timers have run out, but for roots that still have replies. */
   withoutExpired?: boolean;
-  /** Nothing before its floor comes. Summaries have its user's reactions and read marks, or else the caller's. */
+  /**
+   * A user, or user#device. In a conversation, the read gets what that user's own token would get. Nothing before its
+   * floor comes. Summaries have its user's reactions and read marks, or else the caller's.
+   */
+  reader?: string;
+}
+
+/** Names the user for whom a frontend gets or follows messages. */
+export interface AsReader {
+  /** A user, or user#device. In a conversation, the call gets what that user's own token would get. */
   reader?: string;
 }
 

@@ -32,6 +32,27 @@ test("a tail resumes after its last message, with its digest", async (t) => {
   assert.deepEqual(seen[1].digests, [{ seqId: 2n, digest: digest(2) }]);
 });
 
+test("tails keep their reader on the next node", async (t) => {
+  const seen = [];
+  const { client } = await start(t, [
+    tail(seen, [{ tag: 1, caughtUp: { lastSeqId: 8 } }], stale),
+    tail(seen, [messages(1, 9)]),
+    tail(seen, [messages(1, 1)]),
+    tail(seen, [messages(1, 1)]),
+  ]);
+  await take(client.follow("conv/1", { after: "now", reader: "bob" }), 1);
+  await take(client.tail({ "conv/1": 0 }, { reader: "ann#phone" }), 1);
+  await take(client.follow("conv/1"), 1);
+  assert.deepEqual(seen.map((subscription) => subscription.reader), ["bob", "bob", "ann#phone", ""]);
+});
+
+test("get names its reader", async (t) => {
+  const echo = (call, _, reply) => reply(pb.GetResponse.fromPartial({ message: { sender: call.request.reader } }));
+  const { client } = await start(t, [echo, echo]);
+  assert.equal((await client.get("conv/1", 1, { reader: "bob" })).sender, "bob");
+  assert.equal((await client.get("conv/1", "m1")).sender, "");
+});
+
 test("a tail leaves a node without heartbeats", async (t) => {
   const { client, calls } = await start(t, [() => t.mock.timers.tick(7000), tail([], [messages(1, 1)])], {
     onRetry: () => t.mock.timers.reset(),

@@ -46,6 +46,23 @@ def test_a_tail_resumes_after_its_last_message_with_its_digest(fake, client):
     assert seen[1].digests[0].digest == message(2).digest
 
 
+def test_tails_keep_their_reader_on_the_next_node(fake, client):
+    seen = []
+    caught_up = pb.TailEvent(tag=1, caught_up=pb.TailCaughtUp(last_seq_id=8))
+    fake.script(tail(seen, caught_up, then=stop), tail(seen, messages(9)), *[tail(seen, messages(1))] * 2)
+    assert seq_ids(client.follow("conv/1", after="now", reader="bob"), 1) == [9]
+    client.tail({"conv/1": 0}, reader="ann#phone").next(LONG / 2)
+    assert seq_ids(client.follow("conv/1"), 1) == [1]
+    assert [subscription.reader for subscription in seen] == ["bob", "bob", "ann#phone", ""]
+
+
+def test_get_names_its_reader(fake, client):
+    fake.script(*[lambda request, _: pb.GetResponse(message=pb.Message(sender=request.reader))] * 3)
+    assert client.get("conv/1", 1, reader="bob").sender == "bob"
+    assert client.get("conv/1", "m1", reader="ann").sender == "ann"
+    assert client.get("conv/1", 1).sender == ""
+
+
 def test_a_tail_leaves_a_node_without_heartbeats(fake, client, monkeypatch):
     monkeypatch.setattr(_follow, "_HEARTBEAT", 0.25)
     monkeypatch.setattr(client._client._nodes, "stream_patience", 0.25)

@@ -104,12 +104,14 @@ class AsyncClient(Dialogs):
         return future
 
     @checked
-    async def get(self, timeline: str, message: int | str, **options: Unpack[ReadOptions]) -> pb.Message:
-        """Returns the message with a SeqId (int) or a message id (str)."""
+    async def get(
+        self, timeline: str, message: int | str, *, reader: str = "", **options: Unpack[ReadOptions]
+    ) -> pb.Message:
+        """Returns the message with a SeqId (int) or a message id (str), as the user `reader` may see it."""
         if isinstance(message, str):
-            request = pb.GetRequest(timeline=timeline, message_id=message)
+            request = pb.GetRequest(timeline=timeline, message_id=message, reader=reader)
         else:
-            request = pb.GetRequest(timeline=timeline, seq_id=message)
+            request = pb.GetRequest(timeline=timeline, seq_id=message, reader=reader)
         reply: pb.GetResponse = await self._call(request, options)
         return reply.message
 
@@ -191,18 +193,21 @@ class AsyncClient(Dialogs):
         return AsyncStream(self._pages(request, "timelines", options))
 
     @checked
-    def tail(self, timelines: Mapping[str, After]) -> AsyncStream[TailEvent]:
-        """Follows up to 100,000 timelines on one stream, each after its own start. It waits out failures of nodes."""
-        return AsyncStream(_follow.Tail(self._nodes, self._session, timelines).events())
+    def tail(self, timelines: Mapping[str, After], *, reader: str = "") -> AsyncStream[TailEvent]:
+        """Follows up to 100,000 timelines on one stream, each after its own start. It waits out failures of nodes.
+
+        In a conversation, `reader` gets what that user's own token would get, and an error when the user is removed.
+        """
+        return AsyncStream(_follow.Tail(self._nodes, self._session, timelines, reader).events())
 
     @checked
-    def follow(self, timeline: str, *, after: After = 0) -> AsyncStream[pb.Message]:
+    def follow(self, timeline: str, *, after: After = 0, reader: str = "") -> AsyncStream[pb.Message]:
         """Yields each message after the start once and in order, for ever. Unlike `tail`, it does not report trims.
 
         To go on in another process, pass `after=(message.seq_id, message.digest)`. The digest reveals a restored
         cluster, which then raises DivergedError. "now" is the moment at which the iteration starts.
         """
-        tail = _follow.Tail(self._nodes, self._session, {timeline: after})
+        tail = _follow.Tail(self._nodes, self._session, {timeline: after}, reader)
 
         async def messages() -> AsyncGenerator[Sequence[pb.Message], None]:
             async with contextlib.aclosing(tail.events()) as batches:

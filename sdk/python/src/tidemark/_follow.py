@@ -103,8 +103,9 @@ def changes(nodes: Nodes, request: pb.ChangesRequest) -> AsyncGenerator[list[pb.
 
 
 class _Subscription:
-    def __init__(self, timeline: str, after: After) -> None:
+    def __init__(self, timeline: str, after: After, reader: str) -> None:
         self.timeline = timeline
+        self._reader = reader
         # The last message that was delivered, or None until a node has said where "now" is.
         self.seq_id: int | None = None
         self.digest = b""
@@ -122,9 +123,11 @@ class _Subscription:
 
     def request(self, tag: int) -> pb.TailSubscription:
         if self.seq_id is None:
-            return pb.TailSubscription(tag=tag, timeline=self.timeline, newest=True)
+            return pb.TailSubscription(tag=tag, timeline=self.timeline, reader=self._reader, newest=True)
         digests = [pb.VerifyPoint(seq_id=self.seq_id, digest=self.digest)] if self.digest else []
-        return pb.TailSubscription(tag=tag, timeline=self.timeline, after_seq_id=self.seq_id, digests=digests)
+        return pb.TailSubscription(
+            tag=tag, timeline=self.timeline, reader=self._reader, after_seq_id=self.seq_id, digests=digests
+        )
 
     def advance(self, node: Node, history: pb.History, event: pb.TailEvent) -> TailEvent | None:
         """Moves past the event. After a Failure the subscription is where it was."""
@@ -160,12 +163,12 @@ class _Subscription:
 
 
 class Tail:
-    def __init__(self, nodes: Nodes, session: Session, timelines: Mapping[str, After]) -> None:
+    def __init__(self, nodes: Nodes, session: Session, timelines: Mapping[str, After], reader: str) -> None:
         if not 1 <= len(timelines) <= 100_000:
             raise invalid("timelines", "must be 1 to 100000")
         self._nodes = nodes
         self._session = session
-        self._subscriptions = {tag: _Subscription(*start) for tag, start in enumerate(timelines.items(), 1)}
+        self._subscriptions = {tag: _Subscription(*start, reader) for tag, start in enumerate(timelines.items(), 1)}
 
     async def events(self) -> AsyncGenerator[list[TailEvent], None]:
         async with contextlib.aclosing(_resume(self._nodes, self._start, self._take)) as batches:

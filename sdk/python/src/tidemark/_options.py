@@ -48,6 +48,7 @@ class MessageListOptions(ReadOptions, total=False):
     without_replies: bool
     # Leaves out the messages whose timers have run out, but for roots that still have replies.
     without_expired: bool
+    # A user, or user#device. In a conversation, the read gets what that user's own token would get.
     # Nothing before its floor comes. Summaries have its user's reactions and read marks, or else the caller's.
     reader: str
 

@@ -101,17 +101,19 @@ class Services:
         prefix: str = "",
         timeline: str = "",
         sender: str = "",
+        reader: str = "",
         order: Literal["newest", "score"] = "newest",
         page_size: int = 20,
         page_token: str = "",
         **options: Unpack[CallOptions],
     ) -> pb.SearchResponse:
-        """Returns one page of the messages that match and that the caller may read. `call` takes further conditions."""
+        """Returns one page of the matches that the caller, or its `reader`, may read. `call` takes more conditions."""
         request = pb.SearchRequest(
             query=query,
             prefix=prefix,
             timeline=timeline,
             sender=sender,
+            reader=reader,
             order=pb.SEARCH_ORDER_SCORE if order == "score" else pb.SEARCH_ORDER_NEWEST,
             page_size=page_size,
             page_token=page_token,

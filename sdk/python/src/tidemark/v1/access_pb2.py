@@ -17,7 +17,7 @@ from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__
 from tidemark.v1 import timeline_pb2 as tidemark_dot_v1_dot_timeline__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x18tidemark/v1/access.proto\x12\x0btidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atidemark/v1/timeline.proto\"i\n\x05Grant\x12\x0f\n\x07subject\x18\x01 \x01(\t\x12\r\n\x05verbs\x18\x02 \x03(\t\x12\r\n\x05scope\x18\x03 \x01(\t\x12\r\n\x05\x65xact\x18\x04 \x01(\x08\x12\x0c\n\x04\x64\x65ny\x18\x05 \x01(\x08\x12\x14\n\x0cparticipants\x18\x06 \x01(\x08\"1\n\x0eRoleAssignment\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x0c\n\x04role\x18\x02 \x01(\t\"\xc1\x01\n\x06\x41piKey\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12-\n\tissued_at\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12.\n\nexpires_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x37\n\x13previous_expires_at\x18\x05 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"O\n\nRevocation\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12.\n\nnot_before\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"g\n\tCreateKey\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x0c\n\x04hash\x18\x03 \x01(\x0c\x12+\n\x08lifetime\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\"\x80\x01\n\tRotateKey\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0c\n\x04hash\x18\x02 \x01(\x0c\x12+\n\x08lifetime\x18\x03 \x01(\x0b\x32\x19.google.protobuf.Duration\x12*\n\x07overlap\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\"\xe2\x02\n\x13\x43hangeAccessRequest\x12#\n\x05grant\x18\x01 \x01(\x0b\x32\x12.tidemark.v1.GrantH\x00\x12$\n\x06revoke\x18\x02 \x01(\x0b\x32\x12.tidemark.v1.GrantH\x00\x12\x32\n\x0b\x61ssign_role\x18\x03 \x01(\x0b\x32\x1b.tidemark.v1.RoleAssignmentH\x00\x12\x34\n\runassign_role\x18\x04 \x01(\x0b\x32\x1b.tidemark.v1.RoleAssignmentH\x00\x12,\n\ncreate_key\x18\x05 \x01(\x0b\x32\x16.tidemark.v1.CreateKeyH\x00\x12,\n\nrotate_key\x18\x06 \x01(\x0b\x32\x16.tidemark.v1.RotateKeyH\x00\x12\x14\n\nrevoke_key\x18\x07 \x01(\tH\x00\x12\x1a\n\x10revoke_principal\x18\x08 \x01(\tH\x00\x42\x08\n\x06\x63hange\"E\n\x14\x43hangeAccessResponse\x12\x1b\n\x13unconfirmed_members\x18\x01 \x03(\t\x12\x10\n\x08position\x18\x02 \x01(\x0c\"\x9f\x01\n\x11ListAccessRequest\x12%\n\x04kind\x18\x01 \x01(\x0e\x32\x17.tidemark.v1.AccessKind\x12\r\n\x05owner\x18\x02 \x01(\t\x12\x11\n\tpage_size\x18\x03 \x01(\r\x12\x12\n\npage_token\x18\x04 \x01(\t\x12-\n\x0b\x63onsistency\x18\x05 \x01(\x0b\x32\x18.tidemark.v1.Consistency\"\xc8\x01\n\x0c\x41\x63\x63\x65ssRecord\x12#\n\x05grant\x18\x01 \x01(\x0b\x32\x12.tidemark.v1.GrantH\x00\x12\x36\n\x0frole_assignment\x18\x02 \x01(\x0b\x32\x1b.tidemark.v1.RoleAssignmentH\x00\x12\"\n\x03key\x18\x03 \x01(\x0b\x32\x13.tidemark.v1.ApiKeyH\x00\x12-\n\nrevocation\x18\x04 \x01(\x0b\x32\x17.tidemark.v1.RevocationH\x00\x42\x08\n\x06record\"k\n\x12ListAccessResponse\x12*\n\x07records\x18\x01 \x03(\x0b\x32\x19.tidemark.v1.AccessRecord\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x10\n\x08position\x18\x03 \x01(\x0c\"\x0f\n\rWhoAmIRequest\"\xaa\x01\n\x0eWhoAmIResponse\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x0e\n\x06method\x18\x02 \x01(\t\x12\x0b\n\x03key\x18\x03 \x01(\t\x12.\n\nexpires_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\r\n\x05roles\x18\x05 \x03(\t\x12\r\n\x05verbs\x18\x06 \x03(\t\x12\x1a\n\x12signed_out_devices\x18\x07 \x03(\t\"1\n\nCanRequest\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x10\n\x08timeline\x18\x02 \x01(\t\"\x82\x01\n\x0b\x43\x61nResponse\x12\r\n\x05verbs\x18\x01 \x03(\t\x12\x19\n\x11participant_verbs\x18\x02 \x03(\t\x12-\n\x0bparticipant\x18\x03 \x01(\x0b\x32\x18.tidemark.v1.Participant\x12\x1a\n\x12private_read_marks\x18\x04 \x01(\x08\"|\n\rRecordRequest\x12\x12\n\nmessage_id\x18\x01 \x01(\t\x12\x0b\n\x03who\x18\x02 \x01(\t\x12\x0b\n\x03how\x18\x03 \x01(\t\x12\x0c\n\x04\x66rom\x18\x04 \x01(\t\x12\x0e\n\x06\x61\x63tion\x18\x05 \x01(\t\x12\x0e\n\x06\x64\x65tail\x18\x06 \x01(\t\x12\x0f\n\x07outcome\x18\x07 \x01(\t\"\x10\n\x0eRecordResponse*\x96\x01\n\nAccessKind\x12\x1b\n\x17\x41\x43\x43\x45SS_KIND_UNSPECIFIED\x10\x00\x12\x16\n\x12\x41\x43\x43\x45SS_KIND_GRANTS\x10\x01\x12 \n\x1c\x41\x43\x43\x45SS_KIND_ROLE_ASSIGNMENTS\x10\x02\x12\x14\n\x10\x41\x43\x43\x45SS_KIND_KEYS\x10\x03\x12\x1b\n\x17\x41\x43\x43\x45SS_KIND_REVOCATIONS\x10\x04\x32\xf3\x02\n\rAccessService\x12S\n\x0c\x43hangeAccess\x12 .tidemark.v1.ChangeAccessRequest\x1a!.tidemark.v1.ChangeAccessResponse\x12M\n\nListAccess\x12\x1e.tidemark.v1.ListAccessRequest\x1a\x1f.tidemark.v1.ListAccessResponse\x12\x41\n\x06WhoAmI\x12\x1a.tidemark.v1.WhoAmIRequest\x1a\x1b.tidemark.v1.WhoAmIResponse\x12\x38\n\x03\x43\x61n\x12\x17.tidemark.v1.CanRequest\x1a\x18.tidemark.v1.CanResponse\x12\x41\n\x06Record\x12\x1a.tidemark.v1.RecordRequest\x1a\x1b.tidemark.v1.RecordResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x18tidemark/v1/access.proto\x12\x0btidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atidemark/v1/timeline.proto\"z\n\x05Grant\x12\x0f\n\x07subject\x18\x01 \x01(\t\x12\r\n\x05verbs\x18\x02 \x03(\t\x12\r\n\x05scope\x18\x03 \x01(\t\x12\r\n\x05\x65xact\x18\x04 \x01(\x08\x12\x0c\n\x04\x64\x65ny\x18\x05 \x01(\x08\x12\x14\n\x0cparticipants\x18\x06 \x01(\x08\x12\x0f\n\x07\x61s_user\x18\x07 \x01(\x08\"1\n\x0eRoleAssignment\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x0c\n\x04role\x18\x02 \x01(\t\"\xc1\x01\n\x06\x41piKey\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12-\n\tissued_at\x18\x03 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12.\n\nexpires_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x37\n\x13previous_expires_at\x18\x05 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"O\n\nRevocation\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12.\n\nnot_before\x18\x02 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"g\n\tCreateKey\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x0c\n\x04hash\x18\x03 \x01(\x0c\x12+\n\x08lifetime\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\"\x80\x01\n\tRotateKey\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0c\n\x04hash\x18\x02 \x01(\x0c\x12+\n\x08lifetime\x18\x03 \x01(\x0b\x32\x19.google.protobuf.Duration\x12*\n\x07overlap\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\"\xe2\x02\n\x13\x43hangeAccessRequest\x12#\n\x05grant\x18\x01 \x01(\x0b\x32\x12.tidemark.v1.GrantH\x00\x12$\n\x06revoke\x18\x02 \x01(\x0b\x32\x12.tidemark.v1.GrantH\x00\x12\x32\n\x0b\x61ssign_role\x18\x03 \x01(\x0b\x32\x1b.tidemark.v1.RoleAssignmentH\x00\x12\x34\n\runassign_role\x18\x04 \x01(\x0b\x32\x1b.tidemark.v1.RoleAssignmentH\x00\x12,\n\ncreate_key\x18\x05 \x01(\x0b\x32\x16.tidemark.v1.CreateKeyH\x00\x12,\n\nrotate_key\x18\x06 \x01(\x0b\x32\x16.tidemark.v1.RotateKeyH\x00\x12\x14\n\nrevoke_key\x18\x07 \x01(\tH\x00\x12\x1a\n\x10revoke_principal\x18\x08 \x01(\tH\x00\x42\x08\n\x06\x63hange\"E\n\x14\x43hangeAccessResponse\x12\x1b\n\x13unconfirmed_members\x18\x01 \x03(\t\x12\x10\n\x08position\x18\x02 \x01(\x0c\"\x9f\x01\n\x11ListAccessRequest\x12%\n\x04kind\x18\x01 \x01(\x0e\x32\x17.tidemark.v1.AccessKind\x12\r\n\x05owner\x18\x02 \x01(\t\x12\x11\n\tpage_size\x18\x03 \x01(\r\x12\x12\n\npage_token\x18\x04 \x01(\t\x12-\n\x0b\x63onsistency\x18\x05 \x01(\x0b\x32\x18.tidemark.v1.Consistency\"\xc8\x01\n\x0c\x41\x63\x63\x65ssRecord\x12#\n\x05grant\x18\x01 \x01(\x0b\x32\x12.tidemark.v1.GrantH\x00\x12\x36\n\x0frole_assignment\x18\x02 \x01(\x0b\x32\x1b.tidemark.v1.RoleAssignmentH\x00\x12\"\n\x03key\x18\x03 \x01(\x0b\x32\x13.tidemark.v1.ApiKeyH\x00\x12-\n\nrevocation\x18\x04 \x01(\x0b\x32\x17.tidemark.v1.RevocationH\x00\x42\x08\n\x06record\"k\n\x12ListAccessResponse\x12*\n\x07records\x18\x01 \x03(\x0b\x32\x19.tidemark.v1.AccessRecord\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x10\n\x08position\x18\x03 \x01(\x0c\"\x0f\n\rWhoAmIRequest\"\xaa\x01\n\x0eWhoAmIResponse\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x0e\n\x06method\x18\x02 \x01(\t\x12\x0b\n\x03key\x18\x03 \x01(\t\x12.\n\nexpires_at\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\r\n\x05roles\x18\x05 \x03(\t\x12\r\n\x05verbs\x18\x06 \x03(\t\x12\x1a\n\x12signed_out_devices\x18\x07 \x03(\t\"A\n\nCanRequest\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x10\n\x08timeline\x18\x02 \x01(\t\x12\x0e\n\x06reader\x18\x03 \x01(\t\"\x96\x01\n\x0b\x43\x61nResponse\x12\r\n\x05verbs\x18\x01 \x03(\t\x12\x19\n\x11participant_verbs\x18\x02 \x03(\t\x12-\n\x0bparticipant\x18\x03 \x01(\x0b\x32\x18.tidemark.v1.Participant\x12\x1a\n\x12private_read_marks\x18\x04 \x01(\x08\x12\x12\n\nsubscriber\x18\x05 \x01(\x08\"|\n\rRecordRequest\x12\x12\n\nmessage_id\x18\x01 \x01(\t\x12\x0b\n\x03who\x18\x02 \x01(\t\x12\x0b\n\x03how\x18\x03 \x01(\t\x12\x0c\n\x04\x66rom\x18\x04 \x01(\t\x12\x0e\n\x06\x61\x63tion\x18\x05 \x01(\t\x12\x0e\n\x06\x64\x65tail\x18\x06 \x01(\t\x12\x0f\n\x07outcome\x18\x07 \x01(\t\"\x10\n\x0eRecordResponse*\x96\x01\n\nAccessKind\x12\x1b\n\x17\x41\x43\x43\x45SS_KIND_UNSPECIFIED\x10\x00\x12\x16\n\x12\x41\x43\x43\x45SS_KIND_GRANTS\x10\x01\x12 \n\x1c\x41\x43\x43\x45SS_KIND_ROLE_ASSIGNMENTS\x10\x02\x12\x14\n\x10\x41\x43\x43\x45SS_KIND_KEYS\x10\x03\x12\x1b\n\x17\x41\x43\x43\x45SS_KIND_REVOCATIONS\x10\x04\x32\xf3\x02\n\rAccessService\x12S\n\x0c\x43hangeAccess\x12 .tidemark.v1.ChangeAccessRequest\x1a!.tidemark.v1.ChangeAccessResponse\x12M\n\nListAccess\x12\x1e.tidemark.v1.ListAccessRequest\x1a\x1f.tidemark.v1.ListAccessResponse\x12\x41\n\x06WhoAmI\x12\x1a.tidemark.v1.WhoAmIRequest\x1a\x1b.tidemark.v1.WhoAmIResponse\x12\x38\n\x03\x43\x61n\x12\x17.tidemark.v1.CanRequest\x1a\x18.tidemark.v1.CanResponse\x12\x41\n\x06Record\x12\x1a.tidemark.v1.RecordRequest\x1a\x1b.tidemark.v1.RecordResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -25,42 +25,42 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'tidemark.v1.access_pb2', _g
 if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\"tidemark/rpc/tidemarkv1;tidemarkv1'
-  _globals['_ACCESSKIND']._serialized_start=2226
-  _globals['_ACCESSKIND']._serialized_end=2376
+  _globals['_ACCESSKIND']._serialized_start=2279
+  _globals['_ACCESSKIND']._serialized_end=2429
   _globals['_GRANT']._serialized_start=134
-  _globals['_GRANT']._serialized_end=239
-  _globals['_ROLEASSIGNMENT']._serialized_start=241
-  _globals['_ROLEASSIGNMENT']._serialized_end=290
-  _globals['_APIKEY']._serialized_start=293
-  _globals['_APIKEY']._serialized_end=486
-  _globals['_REVOCATION']._serialized_start=488
-  _globals['_REVOCATION']._serialized_end=567
-  _globals['_CREATEKEY']._serialized_start=569
-  _globals['_CREATEKEY']._serialized_end=672
-  _globals['_ROTATEKEY']._serialized_start=675
-  _globals['_ROTATEKEY']._serialized_end=803
-  _globals['_CHANGEACCESSREQUEST']._serialized_start=806
-  _globals['_CHANGEACCESSREQUEST']._serialized_end=1160
-  _globals['_CHANGEACCESSRESPONSE']._serialized_start=1162
-  _globals['_CHANGEACCESSRESPONSE']._serialized_end=1231
-  _globals['_LISTACCESSREQUEST']._serialized_start=1234
-  _globals['_LISTACCESSREQUEST']._serialized_end=1393
-  _globals['_ACCESSRECORD']._serialized_start=1396
-  _globals['_ACCESSRECORD']._serialized_end=1596
-  _globals['_LISTACCESSRESPONSE']._serialized_start=1598
-  _globals['_LISTACCESSRESPONSE']._serialized_end=1705
-  _globals['_WHOAMIREQUEST']._serialized_start=1707
-  _globals['_WHOAMIREQUEST']._serialized_end=1722
-  _globals['_WHOAMIRESPONSE']._serialized_start=1725
-  _globals['_WHOAMIRESPONSE']._serialized_end=1895
-  _globals['_CANREQUEST']._serialized_start=1897
-  _globals['_CANREQUEST']._serialized_end=1946
-  _globals['_CANRESPONSE']._serialized_start=1949
-  _globals['_CANRESPONSE']._serialized_end=2079
-  _globals['_RECORDREQUEST']._serialized_start=2081
-  _globals['_RECORDREQUEST']._serialized_end=2205
-  _globals['_RECORDRESPONSE']._serialized_start=2207
-  _globals['_RECORDRESPONSE']._serialized_end=2223
-  _globals['_ACCESSSERVICE']._serialized_start=2379
-  _globals['_ACCESSSERVICE']._serialized_end=2750
+  _globals['_GRANT']._serialized_end=256
+  _globals['_ROLEASSIGNMENT']._serialized_start=258
+  _globals['_ROLEASSIGNMENT']._serialized_end=307
+  _globals['_APIKEY']._serialized_start=310
+  _globals['_APIKEY']._serialized_end=503
+  _globals['_REVOCATION']._serialized_start=505
+  _globals['_REVOCATION']._serialized_end=584
+  _globals['_CREATEKEY']._serialized_start=586
+  _globals['_CREATEKEY']._serialized_end=689
+  _globals['_ROTATEKEY']._serialized_start=692
+  _globals['_ROTATEKEY']._serialized_end=820
+  _globals['_CHANGEACCESSREQUEST']._serialized_start=823
+  _globals['_CHANGEACCESSREQUEST']._serialized_end=1177
+  _globals['_CHANGEACCESSRESPONSE']._serialized_start=1179
+  _globals['_CHANGEACCESSRESPONSE']._serialized_end=1248
+  _globals['_LISTACCESSREQUEST']._serialized_start=1251
+  _globals['_LISTACCESSREQUEST']._serialized_end=1410
+  _globals['_ACCESSRECORD']._serialized_start=1413
+  _globals['_ACCESSRECORD']._serialized_end=1613
+  _globals['_LISTACCESSRESPONSE']._serialized_start=1615
+  _globals['_LISTACCESSRESPONSE']._serialized_end=1722
+  _globals['_WHOAMIREQUEST']._serialized_start=1724
+  _globals['_WHOAMIREQUEST']._serialized_end=1739
+  _globals['_WHOAMIRESPONSE']._serialized_start=1742
+  _globals['_WHOAMIRESPONSE']._serialized_end=1912
+  _globals['_CANREQUEST']._serialized_start=1914
+  _globals['_CANREQUEST']._serialized_end=1979
+  _globals['_CANRESPONSE']._serialized_start=1982
+  _globals['_CANRESPONSE']._serialized_end=2132
+  _globals['_RECORDREQUEST']._serialized_start=2134
+  _globals['_RECORDREQUEST']._serialized_end=2258
+  _globals['_RECORDRESPONSE']._serialized_start=2260
+  _globals['_RECORDRESPONSE']._serialized_end=2276
+  _globals['_ACCESSSERVICE']._serialized_start=2432
+  _globals['_ACCESSSERVICE']._serialized_end=2803
 # @@protoc_insertion_point(module_scope)

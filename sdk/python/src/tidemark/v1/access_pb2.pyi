@@ -26,20 +26,22 @@ ACCESS_KIND_KEYS: AccessKind
 ACCESS_KIND_REVOCATIONS: AccessKind
 
 class Grant(_message.Message):
-    __slots__ = ("subject", "verbs", "scope", "exact", "deny", "participants")
+    __slots__ = ("subject", "verbs", "scope", "exact", "deny", "participants", "as_user")
     SUBJECT_FIELD_NUMBER: _ClassVar[int]
     VERBS_FIELD_NUMBER: _ClassVar[int]
     SCOPE_FIELD_NUMBER: _ClassVar[int]
     EXACT_FIELD_NUMBER: _ClassVar[int]
     DENY_FIELD_NUMBER: _ClassVar[int]
     PARTICIPANTS_FIELD_NUMBER: _ClassVar[int]
+    AS_USER_FIELD_NUMBER: _ClassVar[int]
     subject: str
     verbs: _containers.RepeatedScalarFieldContainer[str]
     scope: str
     exact: bool
     deny: bool
     participants: bool
-    def __init__(self, subject: _Optional[str] = ..., verbs: _Optional[_Iterable[str]] = ..., scope: _Optional[str] = ..., exact: _Optional[bool] = ..., deny: _Optional[bool] = ..., participants: _Optional[bool] = ...) -> None: ...
+    as_user: bool
+    def __init__(self, subject: _Optional[str] = ..., verbs: _Optional[_Iterable[str]] = ..., scope: _Optional[str] = ..., exact: _Optional[bool] = ..., deny: _Optional[bool] = ..., participants: _Optional[bool] = ..., as_user: _Optional[bool] = ...) -> None: ...
 
 class RoleAssignment(_message.Message):
     __slots__ = ("principal", "role")
@@ -182,24 +184,28 @@ class WhoAmIResponse(_message.Message):
     def __init__(self, principal: _Optional[str] = ..., method: _Optional[str] = ..., key: _Optional[str] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., roles: _Optional[_Iterable[str]] = ..., verbs: _Optional[_Iterable[str]] = ..., signed_out_devices: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CanRequest(_message.Message):
-    __slots__ = ("principal", "timeline")
+    __slots__ = ("principal", "timeline", "reader")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
     principal: str
     timeline: str
-    def __init__(self, principal: _Optional[str] = ..., timeline: _Optional[str] = ...) -> None: ...
+    reader: str
+    def __init__(self, principal: _Optional[str] = ..., timeline: _Optional[str] = ..., reader: _Optional[str] = ...) -> None: ...
 
 class CanResponse(_message.Message):
-    __slots__ = ("verbs", "participant_verbs", "participant", "private_read_marks")
+    __slots__ = ("verbs", "participant_verbs", "participant", "private_read_marks", "subscriber")
     VERBS_FIELD_NUMBER: _ClassVar[int]
     PARTICIPANT_VERBS_FIELD_NUMBER: _ClassVar[int]
     PARTICIPANT_FIELD_NUMBER: _ClassVar[int]
     PRIVATE_READ_MARKS_FIELD_NUMBER: _ClassVar[int]
+    SUBSCRIBER_FIELD_NUMBER: _ClassVar[int]
     verbs: _containers.RepeatedScalarFieldContainer[str]
     participant_verbs: _containers.RepeatedScalarFieldContainer[str]
     participant: _timeline_pb2.Participant
     private_read_marks: bool
-    def __init__(self, verbs: _Optional[_Iterable[str]] = ..., participant_verbs: _Optional[_Iterable[str]] = ..., participant: _Optional[_Union[_timeline_pb2.Participant, _Mapping]] = ..., private_read_marks: _Optional[bool] = ...) -> None: ...
+    subscriber: bool
+    def __init__(self, verbs: _Optional[_Iterable[str]] = ..., participant_verbs: _Optional[_Iterable[str]] = ..., participant: _Optional[_Union[_timeline_pb2.Participant, _Mapping]] = ..., private_read_marks: _Optional[bool] = ..., subscriber: _Optional[bool] = ...) -> None: ...
 
 class RecordRequest(_message.Message):
     __slots__ = ("message_id", "who", "how", "action", "detail", "outcome")

@@ -16,7 +16,7 @@ from google.protobuf import duration_pb2 as google_dot_protobuf_dot_duration__pb
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x18tidemark/v1/search.proto\x12\x0btidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x13\n\x11\x45raseIndexRequest\"\x14\n\x12\x45raseIndexResponse\"\x8a\x03\n\rSearchRequest\x12\r\n\x05query\x18\x01 \x01(\t\x12\x0e\n\x06prefix\x18\x02 \x01(\t\x12\x10\n\x08timeline\x18\x03 \x01(\t\x12\x0e\n\x06sender\x18\x04 \x01(\t\x12\x0c\n\x04type\x18\x05 \x01(\t\x12>\n\nattributes\x18\x06 \x03(\x0b\x32*.tidemark.v1.SearchRequest.AttributesEntry\x12)\n\x05since\x18\x07 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12)\n\x05until\x18\x08 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x11\n\ttimelines\x18\t \x01(\x08\x12\'\n\x05order\x18\n \x01(\x0e\x32\x18.tidemark.v1.SearchOrder\x12\x11\n\tpage_size\x18\x0b \x01(\r\x12\x12\n\npage_token\x18\x0c \x01(\t\x1a\x31\n\x0f\x41ttributesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\"\xf4\x01\n\x0eSearchResponse\x12$\n\x04hits\x18\x01 \x03(\x0b\x32\x16.tidemark.v1.SearchHit\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x12\n\x05total\x18\x03 \x01(\x04H\x00\x88\x01\x01\x12&\n\x03lag\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x12\n\nrebuilding\x18\x05 \x01(\x08\x12\x16\n\x0eindexed_prefix\x18\x06 \x01(\t\x12\x31\n\rindexed_since\x18\x07 \x01(\x0b\x32\x1a.google.protobuf.TimestampB\x08\n\x06_total\"\x80\x03\n\tSearchHit\x12\x10\n\x08timeline\x18\x01 \x01(\t\x12\x0e\n\x06seq_id\x18\x02 \x01(\x04\x12\x12\n\nmessage_id\x18\x03 \x01(\t\x12\x0e\n\x06sender\x18\x04 \x01(\t\x12\x0c\n\x04type\x18\x05 \x01(\t\x12/\n\x0bserver_time\x18\x06 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12:\n\nattributes\x18\x07 \x03(\x0b\x32&.tidemark.v1.SearchHit.AttributesEntry\x12)\n\x07snippet\x18\x08 \x03(\x0b\x32\x18.tidemark.v1.SnippetPart\x12\r\n\x05score\x18\t \x01(\x01\x12.\n\nexpires_at\x18\n \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x15\n\rthread_seq_id\x18\x0b \x01(\x04\x1a\x31\n\x0f\x41ttributesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\"*\n\x0bSnippetPart\x12\x0c\n\x04text\x18\x01 \x01(\t\x12\r\n\x05match\x18\x02 \x01(\x08*\\\n\x0bSearchOrder\x12\x1c\n\x18SEARCH_ORDER_UNSPECIFIED\x10\x00\x12\x17\n\x13SEARCH_ORDER_NEWEST\x10\x01\x12\x16\n\x12SEARCH_ORDER_SCORE\x10\x02\x32\xa1\x01\n\rSearchService\x12\x41\n\x06Search\x12\x1a.tidemark.v1.SearchRequest\x1a\x1b.tidemark.v1.SearchResponse\x12M\n\nEraseIndex\x12\x1e.tidemark.v1.EraseIndexRequest\x1a\x1f.tidemark.v1.EraseIndexResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x18tidemark/v1/search.proto\x12\x0btidemark.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x13\n\x11\x45raseIndexRequest\"\x14\n\x12\x45raseIndexResponse\"\x9a\x03\n\rSearchRequest\x12\r\n\x05query\x18\x01 \x01(\t\x12\x0e\n\x06prefix\x18\x02 \x01(\t\x12\x10\n\x08timeline\x18\x03 \x01(\t\x12\x0e\n\x06sender\x18\x04 \x01(\t\x12\x0c\n\x04type\x18\x05 \x01(\t\x12>\n\nattributes\x18\x06 \x03(\x0b\x32*.tidemark.v1.SearchRequest.AttributesEntry\x12)\n\x05since\x18\x07 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12)\n\x05until\x18\x08 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x11\n\ttimelines\x18\t \x01(\x08\x12\'\n\x05order\x18\n \x01(\x0e\x32\x18.tidemark.v1.SearchOrder\x12\x11\n\tpage_size\x18\x0b \x01(\r\x12\x12\n\npage_token\x18\x0c \x01(\t\x12\x0e\n\x06reader\x18\r \x01(\t\x1a\x31\n\x0f\x41ttributesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\"\xf4\x01\n\x0eSearchResponse\x12$\n\x04hits\x18\x01 \x03(\x0b\x32\x16.tidemark.v1.SearchHit\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x12\n\x05total\x18\x03 \x01(\x04H\x00\x88\x01\x01\x12&\n\x03lag\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x12\n\nrebuilding\x18\x05 \x01(\x08\x12\x16\n\x0eindexed_prefix\x18\x06 \x01(\t\x12\x31\n\rindexed_since\x18\x07 \x01(\x0b\x32\x1a.google.protobuf.TimestampB\x08\n\x06_total\"\x80\x03\n\tSearchHit\x12\x10\n\x08timeline\x18\x01 \x01(\t\x12\x0e\n\x06seq_id\x18\x02 \x01(\x04\x12\x12\n\nmessage_id\x18\x03 \x01(\t\x12\x0e\n\x06sender\x18\x04 \x01(\t\x12\x0c\n\x04type\x18\x05 \x01(\t\x12/\n\x0bserver_time\x18\x06 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12:\n\nattributes\x18\x07 \x03(\x0b\x32&.tidemark.v1.SearchHit.AttributesEntry\x12)\n\x07snippet\x18\x08 \x03(\x0b\x32\x18.tidemark.v1.SnippetPart\x12\r\n\x05score\x18\t \x01(\x01\x12.\n\nexpires_at\x18\n \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x15\n\rthread_seq_id\x18\x0b \x01(\x04\x1a\x31\n\x0f\x41ttributesEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\"*\n\x0bSnippetPart\x12\x0c\n\x04text\x18\x01 \x01(\t\x12\r\n\x05match\x18\x02 \x01(\x08*\\\n\x0bSearchOrder\x12\x1c\n\x18SEARCH_ORDER_UNSPECIFIED\x10\x00\x12\x17\n\x13SEARCH_ORDER_NEWEST\x10\x01\x12\x16\n\x12SEARCH_ORDER_SCORE\x10\x02\x32\xa1\x01\n\rSearchService\x12\x41\n\x06Search\x12\x1a.tidemark.v1.SearchRequest\x1a\x1b.tidemark.v1.SearchResponse\x12M\n\nEraseIndex\x12\x1e.tidemark.v1.EraseIndexRequest\x1a\x1f.tidemark.v1.EraseIndexResponseB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -28,24 +28,24 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_SEARCHREQUEST_ATTRIBUTESENTRY']._serialized_options = b'8\001'
   _globals['_SEARCHHIT_ATTRIBUTESENTRY']._options = None
   _globals['_SEARCHHIT_ATTRIBUTESENTRY']._serialized_options = b'8\001'
-  _globals['_SEARCHORDER']._serialized_start=1224
-  _globals['_SEARCHORDER']._serialized_end=1316
+  _globals['_SEARCHORDER']._serialized_start=1240
+  _globals['_SEARCHORDER']._serialized_end=1332
   _globals['_ERASEINDEXREQUEST']._serialized_start=106
   _globals['_ERASEINDEXREQUEST']._serialized_end=125
   _globals['_ERASEINDEXRESPONSE']._serialized_start=127
   _globals['_ERASEINDEXRESPONSE']._serialized_end=147
   _globals['_SEARCHREQUEST']._serialized_start=150
-  _globals['_SEARCHREQUEST']._serialized_end=544
-  _globals['_SEARCHREQUEST_ATTRIBUTESENTRY']._serialized_start=495
-  _globals['_SEARCHREQUEST_ATTRIBUTESENTRY']._serialized_end=544
-  _globals['_SEARCHRESPONSE']._serialized_start=547
-  _globals['_SEARCHRESPONSE']._serialized_end=791
-  _globals['_SEARCHHIT']._serialized_start=794
-  _globals['_SEARCHHIT']._serialized_end=1178
-  _globals['_SEARCHHIT_ATTRIBUTESENTRY']._serialized_start=495
-  _globals['_SEARCHHIT_ATTRIBUTESENTRY']._serialized_end=544
-  _globals['_SNIPPETPART']._serialized_start=1180
-  _globals['_SNIPPETPART']._serialized_end=1222
-  _globals['_SEARCHSERVICE']._serialized_start=1319
-  _globals['_SEARCHSERVICE']._serialized_end=1480
+  _globals['_SEARCHREQUEST']._serialized_end=560
+  _globals['_SEARCHREQUEST_ATTRIBUTESENTRY']._serialized_start=511
+  _globals['_SEARCHREQUEST_ATTRIBUTESENTRY']._serialized_end=560
+  _globals['_SEARCHRESPONSE']._serialized_start=563
+  _globals['_SEARCHRESPONSE']._serialized_end=807
+  _globals['_SEARCHHIT']._serialized_start=810
+  _globals['_SEARCHHIT']._serialized_end=1194
+  _globals['_SEARCHHIT_ATTRIBUTESENTRY']._serialized_start=511
+  _globals['_SEARCHHIT_ATTRIBUTESENTRY']._serialized_end=560
+  _globals['_SNIPPETPART']._serialized_start=1196
+  _globals['_SNIPPETPART']._serialized_end=1238
+  _globals['_SEARCHSERVICE']._serialized_start=1335
+  _globals['_SEARCHSERVICE']._serialized_end=1496
 # @@protoc_insertion_point(module_scope)

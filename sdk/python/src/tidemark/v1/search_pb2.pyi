@@ -29,7 +29,7 @@ class EraseIndexResponse(_message.Message):
     def __init__(self) -> None: ...
 
 class SearchRequest(_message.Message):
-    __slots__ = ("query", "prefix", "timeline", "sender", "type", "attributes", "since", "until", "timelines", "order", "page_size", "page_token")
+    __slots__ = ("query", "prefix", "timeline", "sender", "type", "attributes", "since", "until", "timelines", "order", "page_size", "page_token", "reader")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -49,6 +49,7 @@ class SearchRequest(_message.Message):
     ORDER_FIELD_NUMBER: _ClassVar[int]
     PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
     PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
     query: str
     prefix: str
     timeline: str
@@ -61,7 +62,8 @@ class SearchRequest(_message.Message):
     order: SearchOrder
     page_size: int
     page_token: str
-    def __init__(self, query: _Optional[str] = ..., prefix: _Optional[str] = ..., timeline: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., attributes: _Optional[_Mapping[str, str]] = ..., since: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., timelines: _Optional[bool] = ..., order: _Optional[_Union[SearchOrder, str]] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ...) -> None: ...
+    reader: str
+    def __init__(self, query: _Optional[str] = ..., prefix: _Optional[str] = ..., timeline: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., attributes: _Optional[_Mapping[str, str]] = ..., since: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., until: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., timelines: _Optional[bool] = ..., order: _Optional[_Union[SearchOrder, str]] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., reader: _Optional[str] = ...) -> None: ...
 
 class SearchResponse(_message.Message):
     __slots__ = ("hits", "next_page_token", "total", "lag", "rebuilding", "indexed_prefix", "indexed_since")

@@ -94,6 +94,7 @@ from tidemark.v1.timeline_pb2 import UpdateTimelineRequest as UpdateTimelineRequ
 from tidemark.v1.timeline_pb2 import UpdateTimelineResponse as UpdateTimelineResponse
 from tidemark.v1.timeline_pb2 import ExplainRequest as ExplainRequest
 from tidemark.v1.timeline_pb2 import ExplainResponse as ExplainResponse
+from tidemark.v1.timeline_pb2 import ExplainedUser as ExplainedUser
 from tidemark.v1.timeline_pb2 import Session as Session
 from tidemark.v1.timeline_pb2 import Pushed as Pushed
 from tidemark.v1.timeline_pb2 import InboxEntry as InboxEntry
@@ -153,6 +154,7 @@ from tidemark.v1.timeline_pb2 import SyncPriority as SyncPriority
 from tidemark.v1.timeline_pb2 import CursorOrder as CursorOrder
 from tidemark.v1.timeline_pb2 import ParticipantRole as ParticipantRole
 from tidemark.v1.timeline_pb2 import UserErasureState as UserErasureState
+from tidemark.v1.timeline_pb2 import Reach as Reach
 from tidemark.v1.timeline_pb2 import TimelineOrder as TimelineOrder
 from tidemark.v1.timeline_pb2 import NotificationLevel as NotificationLevel
 from tidemark.v1.timeline_pb2 import Attention as Attention
@@ -179,6 +181,17 @@ USER_ERASURE_STATE_UNSPECIFIED: _timeline_pb2.UserErasureState
 USER_ERASURE_STATE_RUNNING: _timeline_pb2.UserErasureState
 USER_ERASURE_STATE_DONE: _timeline_pb2.UserErasureState
 USER_ERASURE_STATE_INCOMPLETE: _timeline_pb2.UserErasureState
+REACH_UNSPECIFIED: _timeline_pb2.Reach
+REACH_NEVER_TOOK_PART: _timeline_pb2.Reach
+REACH_REMOVED: _timeline_pb2.Reach
+REACH_JOINED_LATER: _timeline_pb2.Reach
+REACH_MARKED_AT_JOIN: _timeline_pb2.Reach
+REACH_CLEARED: _timeline_pb2.Reach
+REACH_NOT_FETCHED: _timeline_pb2.Reach
+REACH_NOT_IN_INBOX: _timeline_pb2.Reach
+REACH_IN_INBOX: _timeline_pb2.Reach
+REACH_DELIVERED: _timeline_pb2.Reach
+REACH_READ: _timeline_pb2.Reach
 TIMELINE_ORDER_UNSPECIFIED: _timeline_pb2.TimelineOrder
 TIMELINE_ORDER_MESSAGES: _timeline_pb2.TimelineOrder
 TIMELINE_ORDER_BYTES: _timeline_pb2.TimelineOrder
@@ -418,7 +431,7 @@ class PrivateReceipt(_message.Message):
     def __init__(self, own: _Optional[_Union[Receipt, _Mapping]] = ..., shown: _Optional[_Union[Receipt, _Mapping]] = ...) -> None: ...
 
 class Receipt(_message.Message):
-    __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "floor_seq_id", "log_index", "by_reader")
+    __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "floor_seq_id", "log_index", "by_reader", "from_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     READER_FIELD_NUMBER: _ClassVar[int]
     DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -426,6 +439,7 @@ class Receipt(_message.Message):
     FLOOR_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     LOG_INDEX_FIELD_NUMBER: _ClassVar[int]
     BY_READER_FIELD_NUMBER: _ClassVar[int]
+    FROM_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     reader: str
     delivered_seq_id: int
@@ -433,7 +447,8 @@ class Receipt(_message.Message):
     floor_seq_id: int
     log_index: int
     by_reader: bool
-    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., log_index: _Optional[int] = ..., by_reader: _Optional[bool] = ...) -> None: ...
+    from_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., log_index: _Optional[int] = ..., by_reader: _Optional[bool] = ..., from_seq_id: _Optional[int] = ...) -> None: ...
 
 class DialogNotice(_message.Message):
     __slots__ = ("user", "log_index", "commands", "posted")

@@ -50,6 +50,20 @@ class UserErasureState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     USER_ERASURE_STATE_DONE: _ClassVar[UserErasureState]
     USER_ERASURE_STATE_INCOMPLETE: _ClassVar[UserErasureState]
 
+class Reach(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    REACH_UNSPECIFIED: _ClassVar[Reach]
+    REACH_NEVER_TOOK_PART: _ClassVar[Reach]
+    REACH_REMOVED: _ClassVar[Reach]
+    REACH_JOINED_LATER: _ClassVar[Reach]
+    REACH_MARKED_AT_JOIN: _ClassVar[Reach]
+    REACH_CLEARED: _ClassVar[Reach]
+    REACH_NOT_FETCHED: _ClassVar[Reach]
+    REACH_NOT_IN_INBOX: _ClassVar[Reach]
+    REACH_IN_INBOX: _ClassVar[Reach]
+    REACH_DELIVERED: _ClassVar[Reach]
+    REACH_READ: _ClassVar[Reach]
+
 class TimelineOrder(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     TIMELINE_ORDER_UNSPECIFIED: _ClassVar[TimelineOrder]
@@ -92,6 +106,17 @@ USER_ERASURE_STATE_UNSPECIFIED: UserErasureState
 USER_ERASURE_STATE_RUNNING: UserErasureState
 USER_ERASURE_STATE_DONE: UserErasureState
 USER_ERASURE_STATE_INCOMPLETE: UserErasureState
+REACH_UNSPECIFIED: Reach
+REACH_NEVER_TOOK_PART: Reach
+REACH_REMOVED: Reach
+REACH_JOINED_LATER: Reach
+REACH_MARKED_AT_JOIN: Reach
+REACH_CLEARED: Reach
+REACH_NOT_FETCHED: Reach
+REACH_NOT_IN_INBOX: Reach
+REACH_IN_INBOX: Reach
+REACH_DELIVERED: Reach
+REACH_READ: Reach
 TIMELINE_ORDER_UNSPECIFIED: TimelineOrder
 TIMELINE_ORDER_MESSAGES: TimelineOrder
 TIMELINE_ORDER_BYTES: TimelineOrder
@@ -338,7 +363,7 @@ class TailRequest(_message.Message):
     def __init__(self, subscribe: _Optional[_Iterable[_Union[TailSubscription, _Mapping]]] = ..., unsubscribe: _Optional[_Iterable[int]] = ..., credit: _Optional[int] = ...) -> None: ...
 
 class TailSubscription(_message.Message):
-    __slots__ = ("tag", "timeline", "after_seq_id", "newest", "priority", "notify_only", "digests")
+    __slots__ = ("tag", "timeline", "after_seq_id", "newest", "priority", "notify_only", "digests", "reader")
     TAG_FIELD_NUMBER: _ClassVar[int]
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -346,6 +371,7 @@ class TailSubscription(_message.Message):
     PRIORITY_FIELD_NUMBER: _ClassVar[int]
     NOTIFY_ONLY_FIELD_NUMBER: _ClassVar[int]
     DIGESTS_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
     tag: int
     timeline: str
     after_seq_id: int
@@ -353,7 +379,8 @@ class TailSubscription(_message.Message):
     priority: TailPriority
     notify_only: bool
     digests: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
-    def __init__(self, tag: _Optional[int] = ..., timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., priority: _Optional[_Union[TailPriority, str]] = ..., notify_only: _Optional[bool] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ...) -> None: ...
+    reader: str
+    def __init__(self, tag: _Optional[int] = ..., timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., priority: _Optional[_Union[TailPriority, str]] = ..., notify_only: _Optional[bool] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., reader: _Optional[str] = ...) -> None: ...
 
 class TailResponse(_message.Message):
     __slots__ = ("events", "position", "applied_index", "staleness_millis", "history", "shared")
@@ -542,7 +569,7 @@ class AckResponse(_message.Message):
     def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., position: _Optional[bytes] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ...) -> None: ...
 
 class Cursor(_message.Message):
-    __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "updated_at", "last_seq_id", "floor_seq_id", "unread", "last_server_time", "first_seq_id", "preview", "unread_mentions", "next_mention_seq_id")
+    __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "updated_at", "last_seq_id", "floor_seq_id", "unread", "last_server_time", "first_seq_id", "preview", "unread_mentions", "next_mention_seq_id", "from_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     READER_FIELD_NUMBER: _ClassVar[int]
     DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -556,6 +583,7 @@ class Cursor(_message.Message):
     PREVIEW_FIELD_NUMBER: _ClassVar[int]
     UNREAD_MENTIONS_FIELD_NUMBER: _ClassVar[int]
     NEXT_MENTION_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FROM_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     reader: str
     delivered_seq_id: int
@@ -569,7 +597,8 @@ class Cursor(_message.Message):
     preview: Preview
     unread_mentions: int
     next_mention_seq_id: int
-    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., updated_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., first_seq_id: _Optional[int] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ...) -> None: ...
+    from_seq_id: int
+    def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., updated_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., first_seq_id: _Optional[int] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., from_seq_id: _Optional[int] = ...) -> None: ...
 
 class Timeline(_message.Message):
     __slots__ = ("timeline", "first_seq_id", "last_seq_id", "count", "bytes", "created_at", "last_server_time", "digest", "trimmed_digest", "attributes", "participant_count")
@@ -816,18 +845,20 @@ class History(_message.Message):
     def __init__(self, cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ...) -> None: ...
 
 class GetRequest(_message.Message):
-    __slots__ = ("timeline", "seq_id", "message_id", "consistency", "without_content")
+    __slots__ = ("timeline", "seq_id", "message_id", "consistency", "without_content", "reader")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    READER_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
     message_id: str
     consistency: Consistency
     without_content: bool
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., without_content: _Optional[bool] = ...) -> None: ...
+    reader: str
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., without_content: _Optional[bool] = ..., reader: _Optional[str] = ...) -> None: ...
 
 class GetResponse(_message.Message):
     __slots__ = ("message", "position", "applied_index", "staleness_millis")
@@ -1107,14 +1138,16 @@ class ReadCount(_message.Message):
     def __init__(self, seq_id: _Optional[int] = ..., users: _Optional[int] = ...) -> None: ...
 
 class UserMarks(_message.Message):
-    __slots__ = ("user", "delivered_seq_id", "read_seq_id")
+    __slots__ = ("user", "delivered_seq_id", "read_seq_id", "from_seq_id")
     USER_FIELD_NUMBER: _ClassVar[int]
     DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FROM_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     user: str
     delivered_seq_id: int
     read_seq_id: int
-    def __init__(self, user: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
+    from_seq_id: int
+    def __init__(self, user: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., from_seq_id: _Optional[int] = ...) -> None: ...
 
 class SetRecipientsRequest(_message.Message):
     __slots__ = ("timeline", "replace", "add", "remove", "expected_version")
@@ -1444,7 +1477,7 @@ class UpdateTimelineResponse(_message.Message):
     def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ...) -> None: ...
 
 class ExplainRequest(_message.Message):
-    __slots__ = ("timeline", "seq_id", "message_id", "max_items", "max_bytes", "without_content", "without_replicas")
+    __slots__ = ("timeline", "seq_id", "message_id", "max_items", "max_bytes", "without_content", "without_replicas", "user")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
@@ -1452,6 +1485,7 @@ class ExplainRequest(_message.Message):
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_CONTENT_FIELD_NUMBER: _ClassVar[int]
     WITHOUT_REPLICAS_FIELD_NUMBER: _ClassVar[int]
+    USER_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
     message_id: str
@@ -1459,10 +1493,11 @@ class ExplainRequest(_message.Message):
     max_bytes: int
     without_content: bool
     without_replicas: bool
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., max_items: _Optional[int] = ..., max_bytes: _Optional[int] = ..., without_content: _Optional[bool] = ..., without_replicas: _Optional[bool] = ...) -> None: ...
+    user: str
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., message_id: _Optional[str] = ..., max_items: _Optional[int] = ..., max_bytes: _Optional[int] = ..., without_content: _Optional[bool] = ..., without_replicas: _Optional[bool] = ..., user: _Optional[str] = ...) -> None: ...
 
 class ExplainResponse(_message.Message):
-    __slots__ = ("message", "log_index", "inbox_count", "inboxes", "cursor_count", "delivered_count", "read_count", "cursors", "replicas", "position", "applied_index", "truncated", "pushed_to")
+    __slots__ = ("message", "log_index", "inbox_count", "inboxes", "cursor_count", "delivered_count", "read_count", "cursors", "replicas", "position", "applied_index", "truncated", "pushed_to", "user")
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     LOG_INDEX_FIELD_NUMBER: _ClassVar[int]
     INBOX_COUNT_FIELD_NUMBER: _ClassVar[int]
@@ -1476,6 +1511,7 @@ class ExplainResponse(_message.Message):
     APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
     TRUNCATED_FIELD_NUMBER: _ClassVar[int]
     PUSHED_TO_FIELD_NUMBER: _ClassVar[int]
+    USER_FIELD_NUMBER: _ClassVar[int]
     message: Message
     log_index: int
     inbox_count: int
@@ -1489,7 +1525,18 @@ class ExplainResponse(_message.Message):
     applied_index: int
     truncated: bool
     pushed_to: _containers.RepeatedCompositeFieldContainer[Session]
-    def __init__(self, message: _Optional[_Union[Message, _Mapping]] = ..., log_index: _Optional[int] = ..., inbox_count: _Optional[int] = ..., inboxes: _Optional[_Iterable[_Union[InboxEntry, _Mapping]]] = ..., cursor_count: _Optional[int] = ..., delivered_count: _Optional[int] = ..., read_count: _Optional[int] = ..., cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., replicas: _Optional[_Iterable[_Union[Replica, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., truncated: _Optional[bool] = ..., pushed_to: _Optional[_Iterable[_Union[Session, _Mapping]]] = ...) -> None: ...
+    user: ExplainedUser
+    def __init__(self, message: _Optional[_Union[Message, _Mapping]] = ..., log_index: _Optional[int] = ..., inbox_count: _Optional[int] = ..., inboxes: _Optional[_Iterable[_Union[InboxEntry, _Mapping]]] = ..., cursor_count: _Optional[int] = ..., delivered_count: _Optional[int] = ..., read_count: _Optional[int] = ..., cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., replicas: _Optional[_Iterable[_Union[Replica, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., truncated: _Optional[bool] = ..., pushed_to: _Optional[_Iterable[_Union[Session, _Mapping]]] = ..., user: _Optional[_Union[ExplainedUser, _Mapping]] = ...) -> None: ...
+
+class ExplainedUser(_message.Message):
+    __slots__ = ("reach", "first_seq_id", "inbox")
+    REACH_FIELD_NUMBER: _ClassVar[int]
+    FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    INBOX_FIELD_NUMBER: _ClassVar[int]
+    reach: Reach
+    first_seq_id: int
+    inbox: InboxEntry
+    def __init__(self, reach: _Optional[_Union[Reach, str]] = ..., first_seq_id: _Optional[int] = ..., inbox: _Optional[_Union[InboxEntry, _Mapping]] = ...) -> None: ...
 
 class Session(_message.Message):
     __slots__ = ("user", "device", "gateway", "transport", "app_version", "age_millis", "unsent_bytes", "subscriptions", "slow")

@@ -94,6 +94,15 @@ public final class Tail extends Follower<Tail.Event> {
   }
 
   /**
+   * Subscribes for a user, or for a device as user#device. In a conversation, the subscription gets what that user's
+   * own token would get, and fails when the user is removed. A second reader of the timeline needs a tail of its own.
+   */
+  public Tail follow(String timeline, long afterSeqId, String reader) {
+    return follow(
+        TailSubscription.newBuilder().setTimeline(timeline).setAfterSeqId(afterSeqId).setReader(reader).build());
+  }
+
+  /**
    * Subscribes, with a tag of the tail's own. Where {@code newest} starts is settled by its first event.
    *
    * @throws IllegalStateException if the tail follows the timeline already

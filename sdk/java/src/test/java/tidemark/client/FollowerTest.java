@@ -43,8 +43,8 @@ class FollowerTest {
   }
 
   @Test
-  void tailLeavesNodeThatSkipsMessageAndResumesWithTheDigest() throws InterruptedException {
-    Tail tail = cluster.client().tail().follow("a", 4);
+  void tailLeavesNodeThatSkipsMessageAndResumesWithTheDigestAndTheReader() throws InterruptedException {
+    Tail tail = cluster.client().tail().follow("a", 4, "bob");
     var events = async(() -> List.of(tail.iterator().next(), tail.iterator().next()));
     Call first = cluster.accept();
     first.send(response("c", delivers(1, 5)));
@@ -54,6 +54,7 @@ class FollowerTest {
     assertNotEquals(first.node, second.node);
     TailSubscription again = second.next(TailRequest.class).getSubscribe(0);
     assertEquals(5, again.getAfterSeqId());
+    assertEquals("bob", again.getReader());
     assertEquals(List.of(VerifyPoint.newBuilder().setSeqId(5).setDigest(message(5).getDigest()).build()),
         again.getDigestsList());
     second.send(response("c", delivers(1, 6)));
