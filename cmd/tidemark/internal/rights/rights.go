@@ -73,9 +73,9 @@ func (s Set) For(subject tidemark.Subject) ([]tidemark.Grant, error) {
 func (s Set) grants() ([]tidemark.Grant, error) {
 	switch s.Name {
 	case Frontend:
-		const forUsers = tidemark.VerbAppend | tidemark.VerbAppendAs | tidemark.VerbRevise | tidemark.VerbRecipients
 		return []tidemark.Grant{
-			{Verbs: follows | tidemark.VerbAckAny | forUsers, Scope: s.Scope},
+			{Verbs: tidemark.AsUserVerbs, Scope: s.Scope, AsUser: true},
+			{Verbs: tidemark.VerbAppendAs | tidemark.VerbRecipients, Scope: s.Scope},
 			{Verbs: follows | tidemark.VerbAckAny, Scope: tidemark.InboxPrefix},
 		}, nil
 	case User:
