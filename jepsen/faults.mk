@@ -16,7 +16,7 @@ TRIALS ?= 20
 PARTY ?= 10m
 ARCHIVING ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),10m)
 
-.PHONY: sim sim-disks sim-bugs store-bugs model device-model device-bugs jepsen-smoke jepsen jepsen-scripts jepsen-failover \
+.PHONY: sim sim-disks sim-bugs store-bugs view-bugs model device-model device-bugs jepsen-smoke jepsen jepsen-scripts jepsen-failover \
 	jepsen-spikes jepsen-soak jepsen-participants jepsen-hooks jepsen-archive jepsen-everything jepsen-bugs selftest-bugs \
 	selftest-long
 
@@ -40,6 +40,11 @@ sim-bugs: ## simulate builds with planted bugs: the checks find each of them
 
 store-bugs: ## cut the power of a store whose saved filters lose a flush: the retries find it
 	TIDEMARK_PLANTED_BUG=flush-hashes-lost go test -count=1 -v -tags plantedbugs ./pebblestore -run TestRetriesAfterPowerLoss
+
+view-bugs: ## build nodes that ignore a frontend's reader or sender: the comparison with its users finds each
+	for bug in reader-ignored sender-unjudged; do \
+	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./rpc -run TestAFrontendGetsTheView || exit 1; \
+	done
 
 model: ## run MODEL_SEEDS (200) random histories of the whole product in virtual time, against one reference model
 	$(DEEP) $(TEST) -count=1 -timeout 60m ./cmd/tidemark/internal/model -model.seeds $(MODEL_SEEDS)

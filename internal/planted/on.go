@@ -17,7 +17,8 @@ func choose() Bug {
 	if bug == "" {
 		return ""
 	}
-	known := slices.Concat(All(), OfDevices(), OfHooks(), OfArchive(), OfSimulation(), OfStore(), []Bug{UnlockedPool})
+	known := slices.Concat(All(), OfDevices(), OfHooks(), OfArchive(), OfSimulation(), OfStore(), OfViews(),
+		[]Bug{UnlockedPool})
 	if !slices.Contains(known, bug) {
 		fmt.Fprintf(os.Stderr, "tidemark: %s=%s: there is no such bug; there are %v\n", Variable, bug, All())
 		os.Exit(2)

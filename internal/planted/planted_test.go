@@ -17,7 +17,7 @@ import (
 func traces() [][]byte {
 	all := [][]byte{[]byte(planted.Variable), []byte("logstore.(*log).syncLate"), []byte("engine.(*DB).plantedOverwrite")}
 	all = append(all, []byte(planted.UnlockedPool))
-	for _, bug := range slices.Concat(planted.All(), planted.OfArchive(), planted.OfStore()) {
+	for _, bug := range slices.Concat(planted.All(), planted.OfArchive(), planted.OfStore(), planted.OfViews()) {
 		all = append(all, []byte(bug))
 	}
 	return all

@@ -142,14 +142,15 @@ func (s *Service) awaitDialogs(
 type dialogScopes struct {
 	permissions *access.Permissions
 	prefix      string
-	// last is the scope that was made last, for lastVerbs. All users but the caller itself have the same rights.
+	// last is the scope that was made last, for lastVerbs. All users but the caller itself have the same rights,
+	// except those of a frontend: each has its own inbox.
 	last      query.DialogScope
 	lastVerbs tidemark.Verbs
 }
 
 func (s *dialogScopes) of(user tidemark.Principal) query.DialogScope {
 	p := s.permissions
-	if verbs := toRead(p, tidemark.ReaderID(user)); verbs != s.lastVerbs {
+	if verbs := toRead(p, tidemark.ReaderID(user)); verbs != s.lastVerbs || p.ForUsers() != p {
 		own := user == p.Principal()
 		s.lastVerbs = verbs
 		s.last = query.DialogScope{

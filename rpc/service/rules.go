@@ -84,7 +84,7 @@ func reads(id tidemark.TimelineID) rule {
 func sees(id tidemark.TimelineID, reader tidemark.ReaderID, withoutContent bool) rule {
 	return func(p *access.Permissions) error {
 		if p.On(id)&either(tidemark.VerbRead, withoutContent) != 0 {
-			return nil
+			return needOwnInbox(p, reader, id)
 		}
 		return needFor(p, tidemark.VerbRead, reader, id)
 	}
@@ -128,6 +128,9 @@ func toRead(p *access.Permissions, reader tidemark.ReaderID) tidemark.Verbs {
 
 // needCursor is the rule for moving or removing the cursor of a reader.
 func needCursor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) error {
+	if err := needOwnInbox(p, reader, id); err != nil {
+		return err
+	}
 	if p = p.ForUsers(); p.Principal().Owns(string(reader)) && !p.On(id).Has(tidemark.VerbAckAny) {
 		return needOrParticipate(p, tidemark.VerbAck, id)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"tidemark"
 	"tidemark/internal/auth/access"
@@ -18,7 +19,9 @@ func bindingOf(
 	p *access.Permissions, verbs tidemark.Verbs, reader tidemark.ReaderID, id tidemark.TimelineID,
 ) query.Binding {
 	switch outright := p.On(id)&verbs != 0; {
-	case outright && reader == "":
+	case isOthersInbox(p, reader, id):
+		return query.Never
+	case (outright && reader == "") || plantedReaderIgnored(p, reader):
 		return query.Whole
 	case outright:
 		return query.IfKnown.In(id)
@@ -62,7 +65,10 @@ func mayHave(p *access.Permissions, id tidemark.TimelineID) tidemark.Verbs {
 // mayHaveFor is mayHave for a call with a reader, which may be empty. A grant for participants counts only for the
 // caller's own readers, because the call gets the view of the reader's user.
 func mayHaveFor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) tidemark.Verbs {
-	if reader == "" || p.Principal().Owns(string(reader)) {
+	switch {
+	case isOthersInbox(p, reader, id):
+		return 0
+	case reader == "" || p.Principal().Owns(string(reader)):
 		return mayHave(p, id)
 	}
 	return p.ForUsers().On(id)
@@ -70,12 +76,27 @@ func mayHaveFor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.Tim
 
 // needFor is need for a call with a reader, which may be empty, that a participation can allow.
 func needFor(p *access.Permissions, verbs tidemark.Verbs, reader tidemark.ReaderID, id tidemark.TimelineID) error {
-	return need(p, verbs&^mayHaveFor(p, reader, id), id)
+	return cmp.Or(needOwnInbox(p, reader, id), need(p, verbs&^mayHaveFor(p, reader, id), id))
+}
+
+// needOwnInbox refuses a frontend the inbox of a user other than the one that it names.
+func needOwnInbox(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) error {
+	if !isOthersInbox(p, reader, id) {
+		return nil
+	}
+	return &tidemark.TimelineError{Timeline: id, Err: fmt.Errorf(
+		"%w: the inbox is another user's: name its own user as the reader", tidemark.ErrPermissionDenied)}
+}
+
+// isOthersInbox reports whether a frontend names one user, and asks for the inbox of another. An inbox shows the
+// conversations of its user, and a frontend may take the timeline from its client. A service may read under any name.
+func isOthersInbox(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) bool {
+	return reader != "" && p.ForUsers() != p && isInbox(id) && query.OwnerOf(id) != reader.User()
 }
 
 // onlyAsUser reports whether the caller has one of the verbs on a timeline only as the user whom it names.
 func onlyAsUser(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) bool {
-	return p.ForUsers() != p && (p.ForUsers().On(id)&^p.On(id))&verbs != 0
+	return p.ForUsers() != p && (p.ForUsers().On(id)&^p.On(id))&verbs != 0 && !plantedSenderUnjudged(verbs)
 }
 
 // bindCursor says how the state machine must judge a change of a reader's cursor that needCursor allows.
