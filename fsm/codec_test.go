@@ -181,6 +181,7 @@ var golden = []struct {
 	{"update-dialogs", someDialogs.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &someDialogs}},
 	{"tend-dialogs", someChore.Encode(), command{kind: kindTendDialogs, tendDialogs: &someChore}},
 	{"erase-user", someErasure.Encode(), command{kind: kindEraseUser, eraseUser: &someErasure}},
+	{"erase-user-revoking", revokingErasure.Encode(), command{kind: kindEraseUser, eraseUser: &revokingErasure}},
 	{"record-erasure", someRecord.Encode(), command{kind: kindRecordErasure, recordErasure: &someRecord}},
 	{"count-erased", someCounted.Encode(), command{kind: kindCountErased, countErased: &someCounted}},
 	{"acks", someAcks.Encode(), command{kind: kindAcks, acks: &someAcks}},

@@ -48,3 +48,5 @@ func TestAnErasureKeepsTheAdminsRoomForAccessRecords(t *testing.T) {
 		}
 	}
 }
+
+var revokingErasure = EraseUser{User: "bob", WallTime: 6}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -35,4 +36,30 @@ func TestAnErasedUsersCredentialsEnd(t *testing.T) {
 			wantError(t, "erasing the last admin", err, tidemark.ErrLastAdmin)
 		})
 	}
+}
+
+func TestARotationKeepsTheLifetime(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c, ctx := startSecure(t), within(t)
+		admin := c.admin.Access()
+		must(admin.CreateKey(ctx, "k", "billing", time.Hour))(t)
+		for _, step := range [][2]time.Duration{
+			{client.KeepLifetime, time.Hour}, {client.KeepLifetime, time.Hour}, {time.Minute, time.Minute},
+			{client.KeepLifetime, time.Minute}, {0, 0}, {client.KeepLifetime, 0},
+		} {
+			time.Sleep(time.Second)
+			key := must(admin.RotateKey(ctx, "k", step[0], time.Second))(t).Key
+			var left time.Duration
+			if expires := must(c.client(c.withToken(key)).Access().WhoAmI(ctx))(t).GetExpiresAt(); expires != nil {
+				left = time.Until(expires.AsTime())
+			}
+			if left.Round(time.Second) != step[1] {
+				t.Errorf("a rotation with %v leaves %v; want %v", step[0], left, step[1])
+			}
+		}
+		_, err := admin.RotateKey(ctx, "other", client.KeepLifetime, 0)
+		wantError(t, "an unknown key", err, tidemark.ErrAccessRecordNotFound)
+		_, err = c.client(c.signIn("eve")).Access().RotateKey(ctx, "other", client.KeepLifetime, 0)
+		wantError(t, "no admin", err, tidemark.ErrPermissionDenied)
+	})
 }

@@ -137,6 +137,9 @@ func TestRefusedEventsAreKeptAndSentAgain(t *testing.T) {
 		s.stop()
 		refuse("worse")
 		must(w.Redact(w.ctx, "conv/1", 6))
+		s = w.serve()
+		w.expect("revision conv/1 8 of 6 redacted")
+		s.stop()
 		if n := must(Resend(w.ctx, w.Client, "test")); n != 3 {
 			t.Errorf("%d are to be sent again", n)
 		}

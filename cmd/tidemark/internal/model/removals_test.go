@@ -107,6 +107,12 @@ func eraseByJob(w *world, s *site, u user) {
 		}
 		return !job.Ended.IsZero()
 	})
+	if _, err := s.clients[u].Access().WhoAmI(w.ctx); !errors.Is(err, tidemark.ErrUnauthenticated) {
+		failf("the key of %s gets %v after the erasure", u, err)
+	}
+	// The user signs up again. Its new key has the old secret, which the backups know too.
+	must(s.admin.Access().RevokeKey(w.ctx, string(u)))
+	must(s.admin.Access().AddKey(w.ctx, string(u), u, tidemark.HashAPIKey(w.keys[u]), 0))
 }
 
 // eraseUser erases an account. Its user may sign up again, with an empty phone.

@@ -69,12 +69,15 @@ func keyRotateCommand(a *kit.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "rotate NAME", Short: "Give a key a new secret, and print it", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if !cmd.Flags().Changed("lifetime") {
+				lifetime = client.KeepLifetime
+			}
 			return changeAccess(a, cmd, "", func(ctx context.Context, c *client.Access) (client.AccessChanged, error) {
 				return c.RotateKey(ctx, args[0], lifetime, overlap)
 			})
 		},
 	}
-	cmd.Flags().DurationVar(&lifetime, "lifetime", 0, lifetimeUsage)
+	cmd.Flags().DurationVar(&lifetime, "lifetime", 0, lifetimeUsage+"; by default as long as before")
 	cmd.Flags().DurationVar(&overlap, "overlap", 24*time.Hour,
 		"how long the old secret still works; 0 if it has leaked")
 	return cmd
