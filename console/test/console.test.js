@@ -59,7 +59,7 @@ const pages = [
   ["archive", /This cluster has no archive/, 1],
   ["access?principal=alice&verb=read&timeline=conv/7", /Yes: alice has read on conv\/7.*role:everyone allow/, 0],
   ["trail", /has verified the digests.*key\.create/, 0],
-  ["backups", /point: \d{4}-.* as of \S+ \S+ UTC admin .* backup full done n\d [\d,]+ \S+ \S*B \S+ \S+ UTC Take/, 0],
+  ["backups", /point: \d{4}-.* as of \S+ \S+ UTC admin .* backup full sent n\d [\d,]+ \S+ \S*B \S+ \S+ UTC Take/, 0],
   ["runbook?alert=TidemarkNoLeader", /^Runbooks TidemarkNoLeader .* tidemark status .* For every alert/, 0],
   ["runbook?alert=a-full-disk", /^Runbooks A full disk .* 64 MiB [^|]*waits until you free space.* For every alert/, 0],
 ];
@@ -179,6 +179,14 @@ test("the hits of two search servers are merged into pages", async (t) => {
     }
     assert.ok(await tab.page.getByRole("button", { name: "Next" }).isDisabled());
   }
+});
+
+test("a backup that nobody has stored is no restore point", async (t) => {
+  const tab = await open(t);
+  await tab.page.route("**/Status", async (route) =>
+    route.fulfill({ json: { ...(await world.call("ClusterService/Status")), restore_point: undefined } }));
+  await tab.page.reload();
+  await tab.shows(/Restore point not known; a backup of \S+ \S+ UTC was sent, but not confirmed as stored/);
 });
 
 test("the trail tells whether a backup is overdue", async (t) => {

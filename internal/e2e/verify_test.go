@@ -27,9 +27,15 @@ func TestVerifyAcrossClusters(t *testing.T) {
 		}
 	}
 
+	copied.cli("", "trim", "conv/1", "--up-to", "10", "--yes")
+	wantFailure(t, verify(original, copied), 1, "the timeline differs")
+	wantFailure(t, verify(copied, original), 1, "the timeline differs")
+	original.cli("", "trim", "conv/1", "--up-to", "10", "--yes")
+	if r := verify(copied, original); r.status != 0 {
+		t.Errorf("both are trimmed alike: %+v", r)
+	}
+
 	original.cli("", "append", "conv/1", "after the export")
 	wantFailure(t, verify(original, copied), 1, "the timeline differs")
-	if r := verify(copied, original); r.status != 0 {
-		t.Errorf("the second endpoint has one more message: %+v", r)
-	}
+	wantFailure(t, verify(copied, original), 1, "the timeline differs")
 }

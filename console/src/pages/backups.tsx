@@ -26,7 +26,9 @@ function factsOf(m: Message) {
 
 /** Coverage is what is known about the newest backup. Times are in milliseconds. */
 export interface Coverage {
-  /** A restore brings back every write that was acknowledged before this. */
+  /** A stored backup has every write that was acknowledged before this. */
+  stored?: number;
+  /** The same for a backup that a node has delivered, if only into a pipe. The alert goes by this time. */
   point?: number;
   /** Without a point: there has been no backup at least since then. */
   noneSince?: number;
@@ -53,9 +55,9 @@ export async function coverageOfTrail(signal: AbortSignal): Promise<Coverage> {
 /** Adds what the nodes know. That needs no leader, and no audit trail. */
 export function coverageOf(nodes: Node[], trail: Coverage = {}): Coverage {
   const points = nodes.flatMap((node) => values(node.metrics, restorePointMetric));
-  const stored = nodes.map(({ status }) => Date.parse(status?.restore_point ?? "") || 0);
-  const point = Math.max(trail.point ?? 0, ...stored, ...points.map((seconds) => 1000 * seconds));
-  if (point) return { point };
+  const stored = Math.max(0, ...nodes.map(({ status }) => Date.parse(status?.restore_point ?? "") || 0));
+  const point = Math.max(trail.point ?? 0, stored, ...points.map((seconds) => 1000 * seconds));
+  if (point) return { point, stored };
   const seesAll = points.length > 0 && points.length === bestStatus(nodes)?.members.length;
   const started = seesAll ? Math.max(...nodes.map(({ status }) => Date.parse(status?.started_at ?? ""))) : NaN;
   return { noneSince: trail.noneSince ?? (started || undefined) };
@@ -67,8 +69,9 @@ export const ageOf = ({ point, noneSince }: Coverage, nodes: Node[]) =>
 
 export function RestorePoint({ of, nodes }: { of: Coverage; nodes: Node[] }) {
   const time = (millis: number) => <Time of={new Date(millis).toISOString()} />;
-  const age = ageOf(of, nodes);
-  if (of.point) return <>{time(of.point)}{age >= 0 && `, ${duration(Math.round(age) || 1)} ago`}</>;
+  const age = ageOf({ point: of.stored }, nodes);
+  if (of.stored) return <>{time(of.stored)}{age >= 0 && `, ${duration(Math.round(age) || 1)} ago`}</>;
+  if (of.point) return <>not known; a backup of {time(of.point)} was sent, but not confirmed as stored</>;
   return <>not known{of.noneSince && <>; no complete backup since {time(of.noneSince)}</>}</>;
 }
 
@@ -82,10 +85,10 @@ function Summary() {
         const coverage = coverageOf(nodes, trail.data);
         return (
           <>
-            <Note tone={coverage.point ? "" : "warn"}>
+            <Note tone={coverage.stored ? "" : "warn"}>
               <strong>Restore point: <RestorePoint of={coverage} nodes={nodes} />.</strong> A restore brings back every
-              write that was acknowledged before that moment, if the files were kept. The audit trail says only what the
-              nodes have sent.
+              write that was acknowledged before that moment, if the files were kept. A backup that the audit trail
+              lists as sent is not confirmed as stored unless it has moved the restore point.
             </Note>
             <Schedules of={bestStatus(nodes)} />
           </>
@@ -112,7 +115,8 @@ const columns = {
   Time: actColumns.Time,
   Who: actColumns.Who,
   Act: (m: Message) => <>{m.type}<br /><small class="soft">{factsOf(m).kind}</small></>,
-  Outcome: actColumns.Outcome,
+  Outcome: (m: Message) =>
+    m.type === "backup" && m.attributes.outcome === "done" ? <Badge tone="">sent</Badge> : actColumns.Outcome(m),
   Node: (m: Message) => m.attributes.node,
   "Log index": (m: Message) => factsOf(m).index && count(factsOf(m).index!),
   Size: (m: Message) => factsOf(m).size && bytes(factsOf(m).size!),

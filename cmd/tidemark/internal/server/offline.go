@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,21 +58,20 @@ type Finding struct {
 }
 
 // Check checks the whole data directory of a stopped node: the store with every message, every
-// entry of the log, and the small files. It calls progress, if that is not nil, with how far it is. It returns an
-// error if the directory cannot be checked at all.
+// entry of the log, and the small files. It changes nothing. It calls progress, if that is not nil, with how far it is.
+// It returns an error if the directory cannot be checked at all.
 func Check(dataDir string, logger *slog.Logger, progress func(pebblestore.CheckProgress)) (Owner, []Finding, error) {
-	directory, owner, err := claim(dataDir)
-	if isReadOnly(err) && owner.NodeID != "" {
-		findings, err := checkReadOnly(dataDir, owner, logger, progress)
-		return owner, append(findings, checkFiles(dataDir)...), err
-	}
+	s, err := openStandIn(dataDir)
 	if err != nil {
-		return owner, nil, err
+		return Owner{}, nil, err
 	}
-	defer directory.Close()
-	store, durable := checkStore(dataDir, logger, progress)
-	findings := []Finding{store, checkLog(dataDir, owner, durable, logger)}
-	return owner, append(findings, checkFiles(dataDir)...), nil
+	store := Finding{Part: "store"}
+	store.Err = s.withStore(logger, func(opened *pebblestore.Store) (err error) {
+		store.Detail, err = checkStore(opened, progress)
+		return err
+	})
+	findings := append([]Finding{store, checkLog(s.directory, s.owner)}, checkFiles(dataDir)...)
+	return s.owner, findings, s.close()
 }
 
 // checkFiles has findings only for small files that cannot be used, and for an unfinished recovery. The empty log of
@@ -86,51 +86,34 @@ func checkFiles(dataDir string) (findings []Finding) {
 	return findings
 }
 
-func checkStore(
-	dataDir string, logger *slog.Logger, progress func(pebblestore.CheckProgress),
-) (finding Finding, durable uint64) {
-	finding = Finding{Part: "store"}
-	// Opening a store that does not exist would create it.
-	if _, err := os.Stat(node.StoreDir(dataDir)); err != nil {
-		finding.Err = err
-		return finding, 0
-	}
-	store, err := pebblestore.Open(node.StoreDir(dataDir), offlineOptions(logger))
-	if err != nil {
-		finding.Err = err
-		return finding, 0
-	}
+func checkStore(store *pebblestore.Store, progress func(pebblestore.CheckProgress)) (detail string, err error) {
 	report, err := store.Check(progress)
-	finding.Detail = fmt.Sprintf("applied index %d: %d timelines, %d messages, %d cursors in %d tables",
+	detail = fmt.Sprintf("applied index %d: %d timelines, %d messages, %d cursors in %d tables",
 		report.Applied.Index, report.Timelines, report.Messages, report.Cursors, report.Tables)
-	if err == nil {
-		var archived Archived
-		archived, err = archivedIn(store)
-		finding.Detail += archived.uncheckedDetail()
-	}
-	durable = store.DurableIndex()
-	finding.Err = errors.Join(err, store.Close())
-	return finding, durable
-}
-
-func checkLog(dataDir string, owner Owner, durable uint64, logger *slog.Logger) Finding {
-	finding := Finding{Part: "log"}
-	log, err := logstore.Open(logstore.Options{
-		Kind: logstore.Kind(owner.LogStore), Dir: filepath.Join(dataDir, "raft"), MustExist: true,
-		Logger: logger, Durable: func() uint64 { return durable },
-	})
 	if err != nil {
-		finding.Err = err
-		return finding
+		return detail, err
 	}
-	term, _, err := log.Term(log.LastIndex())
-	finding.Detail = logDetail(log.FirstIndex(), log.LastIndex(), term, owner)
-	finding.Err = errors.Join(err, log.Close())
-	return finding
+	archived, err := archivedIn(store)
+	return detail + archived.uncheckedDetail(), err
 }
 
-func logDetail(first, last, term uint64, owner Owner) string {
-	return fmt.Sprintf("entries %d to %d, the last one of term %d, in %s", first, last, term, owner.LogStore)
+func checkLog(directory *raftnode.Directory, owner Owner) Finding {
+	var first, last, term uint64
+	err := directory.ReadLog(func(entry raftnode.LogEntry) error {
+		first, last, term = cmp.Or(first, entry.Index), entry.Index, entry.Term
+		return nil
+	})
+	if _, missing := os.Stat(filepath.Join(directory.Path(), "raft")); err == nil && missing != nil {
+		// ReadLog expects no log before the first start, but a restore has written one.
+		err = fmt.Errorf("%w: %w", tidemark.ErrCorrupt, missing)
+	}
+	if err != nil {
+		return Finding{Part: "log", Err: err}
+	}
+	return Finding{
+		Part:   "log",
+		Detail: fmt.Sprintf("entries %d to %d, the last one of term %d, in %s", first, last, term, owner.LogStore),
+	}
 }
 
 // ReadLog calls visit for each entry of the Raft log of a stopped node, oldest first. It changes

@@ -24,8 +24,8 @@ func verifyCommand(a *kit.App) *cobra.Command {
 		Long: `Read a whole timeline from the first of --endpoints, recompute the digest of each message from its
 contents, and ask each endpoint whether its digests are the same. The exit status is 0 only if all are.
 
-The endpoints may be of different clusters. One that has further messages after those of the first
-counts as equal, so name the original first and its copy second.`,
+The endpoints may be of different clusters, in any order. One that lacks the oldest or the newest
+messages of another differs from it.`,
 		Example: "  tidemark verify conv/42 --endpoints 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -59,7 +59,13 @@ func verifyTimeline(
 		return err
 	}
 	defer c.Close()
-	points, count, err := recompute(ctx, a, c, timeline, consistency)
+	asking, cancel := context.WithTimeout(ctx, a.Global.Timeout)
+	defer cancel()
+	head, err := c.Timeline(asking, timeline, consistency)
+	if err != nil {
+		return err
+	}
+	points, count, err := recompute(ctx, a, c, head, consistency)
 	if err != nil {
 		return err
 	}
@@ -69,7 +75,7 @@ func verifyTimeline(
 		return exit.Usagef("%s never had a message: nothing to verify", timeline)
 	}
 	for _, endpoint := range a.Global.Endpoints {
-		verified, err := verifyAt(ctx, a, endpoint, timeline, points, c.Position())
+		verified, err := compareWithFirst(ctx, a, endpoint, head, points, c.Position())
 		if err != nil {
 			return fmt.Errorf("%s: %w", endpoint, err)
 		}
@@ -98,20 +104,14 @@ func verifyTimeline(
 // recompute reads the timeline and computes its digests from the contents. It returns at most
 // tidemark.MaxVerifyPoints of them, evenly spread and with the last one.
 func recompute(
-	ctx context.Context, a *kit.App, c *client.Client, timeline tidemark.TimelineID, consistency client.Consistency,
+	ctx context.Context, a *kit.App, c *client.Client, head client.Timeline, consistency client.Consistency,
 ) (points []client.Digest, count uint64, err error) {
-	asking, cancel := context.WithTimeout(ctx, a.Global.Timeout)
-	defer cancel()
-	head, err := c.Timeline(asking, timeline, consistency)
-	if err != nil {
-		return nil, 0, err
-	}
-	step, last := tidemark.SeqID(1), client.Digest{SeqID: head.First - 1, Digest: tidemark.InitialDigest(timeline)}
+	step, last := tidemark.SeqID(1), client.Digest{SeqID: head.First - 1, Digest: tidemark.InitialDigest(head.ID)}
 	if head.First > 1 {
 		last.Digest = head.TrimmedDigest
 	}
 	err = a.Watch(ctx, func(ctx context.Context, progress func()) error {
-		for m, err := range c.Messages(ctx, timeline, client.PageSize(tidemark.MaxPageMessages), consistency) {
+		for m, err := range c.Messages(ctx, head.ID, client.PageSize(tidemark.MaxPageMessages), consistency) {
 			if err != nil {
 				return err
 			}
@@ -151,22 +151,46 @@ func everySecond(points []client.Digest) []client.Digest {
 	return kept
 }
 
-// verifyAt asks one node, which must have applied position. A node of another cluster, as after an
-// import, answers with its current state.
+// compareWithFirst compares an endpoint with the first one, which had head before points were read from it. Appends
+// and trims may go on meanwhile, so an endpoint with other ends is equal if the first one has reached those ends since.
+func compareWithFirst(
+	ctx context.Context, a *kit.App, endpoint string, head client.Timeline, points []client.Digest,
+	position tidemark.Position,
+) (client.Verified, error) {
+	verified, position, err := verifyAt(ctx, a, endpoint, head.ID, points, position)
+	theirs := verified.Timeline
+	if err != nil || !verified.Equal || (theirs.First == head.First && theirs.Last == points[len(points)-1].SeqID) {
+		return verified, err
+	}
+	end := []client.Digest{{SeqID: theirs.Last, Digest: theirs.Digest}}
+	again, _, err := verifyAt(ctx, a, a.Global.Endpoints[0], head.ID, end, position)
+	switch {
+	case err != nil:
+		return verified, fmt.Errorf("compare its last message with %s: %w", a.Global.Endpoints[0], err)
+	case theirs.First < head.First || theirs.First > again.Timeline.First:
+		return client.Verified{DiffersAt: max(theirs.First, head.First) - 1}, nil
+	case !again.Equal:
+		return client.Verified{EqualTo: verified.EqualTo, DiffersAt: theirs.Last}, nil
+	}
+	return verified, nil
+}
+
+// verifyAt asks one node, which must have applied position, and returns the position of its answer. A node of another
+// cluster, as after an import, answers with its current state.
 func verifyAt(
 	ctx context.Context, a *kit.App, endpoint string, timeline tidemark.TimelineID, points []client.Digest,
 	position tidemark.Position,
-) (client.Verified, error) {
+) (client.Verified, tidemark.Position, error) {
 	c, err := a.ClientOf([]string{endpoint}, client.WithoutDiscovery())
 	if err != nil {
-		return client.Verified{}, err
+		return client.Verified{}, position, err
 	}
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, a.Global.Timeout)
 	defer cancel()
 	verified, err := c.VerifyDigests(ctx, timeline, points, client.SessionAt(position))
 	if errors.Is(err, tidemark.ErrHistoryChanged) {
-		return c.VerifyDigests(ctx, timeline, points, client.Linearizable())
+		verified, err = c.VerifyDigests(ctx, timeline, points, client.Linearizable())
 	}
-	return verified, err
+	return verified, c.Position(), err
 }

@@ -32,8 +32,8 @@ func checkCommand(a *kit.App) *cobra.Command {
 		Long: `Check the data directory of a stopped node: every message, digest, cursor and message id in
 the store, every entry of the Raft log, and each small file that a start or a recovery reads. The
 command fails if it finds damage, and names the damaged file. It also fails after an unfinished
-"tidemark recover". It works on a read-only mount, and then writes some files to $TMPDIR. It does
-not read the archive: "tidemark archive verify" does.`,
+"tidemark recover". It changes nothing, and works on a read-only mount: its scratch files go to
+$TMPDIR. It does not read the archive: "tidemark archive verify" does.`,
 		Example: `  tidemark check --data-dir /var/lib/tidemark/data`,
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -36,7 +35,7 @@ func contentsOf(t *testing.T, dir string) map[string]string {
 }
 
 // stoppedNode returns a data directory with some messages.
-func stoppedNode(t *testing.T) (string, Owner) {
+func stoppedNode(t *testing.T) string {
 	t.Helper()
 	s := newSource(t, 3)
 	for range 30 {
@@ -46,31 +45,26 @@ func stoppedNode(t *testing.T) (string, Owner) {
 	if _, err := restored(t, dir, []string{s.fullBackup()}, backup.Until{}); err != nil {
 		t.Fatal(err)
 	}
-	owner, err := ReadOwner(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return dir, owner
+	return dir
 }
 
-func TestReadOnlyCheckWritesNothingAndFindsTheSame(t *testing.T) {
+func TestCheckWritesNothing(t *testing.T) {
 	t.Parallel()
-	dir, owner := stoppedNode(t)
+	dir := stoppedNode(t)
 	logger := slog.New(slog.DiscardHandler)
 	if err := os.Remove(filepath.Join(dir, "LOCK")); err != nil {
 		t.Fatal(err)
 	}
 	before := contentsOf(t, dir)
-	got, err := checkReadOnly(dir, owner, logger, nil)
+	_, got, err := Check(dir, logger, nil)
 	if err = errors.Join(err, ReadLog(dir, func(raftnode.LogEntry) error { return nil })); err != nil {
 		t.Fatal(err)
 	}
 	if !maps.Equal(before, contentsOf(t, dir)) {
 		t.Error("the directory has changed")
 	}
-	_, want, err := Check(dir, logger, nil)
-	if err != nil || want[0].Err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %v, want %v, %v", got, want, err)
+	if len(got) != 2 || got[0].Err != nil || got[1].Err != nil || strings.Contains(got[0].Detail, " 0 messages") {
+		t.Errorf("the findings are %v", got)
 	}
 
 	running, _, err := claim(dir)
@@ -78,14 +72,30 @@ func TestReadOnlyCheckWritesNothingAndFindsTheSame(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer running.Close()
-	if _, err := checkReadOnly(dir, owner, logger, nil); err == nil || !strings.Contains(err.Error(), "in use") {
+	if _, _, err := Check(dir, logger, nil); err == nil || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("the check of a running node gives %v", err)
 	}
 }
 
-func TestReadOnlyCheckNamesTheDamagedFile(t *testing.T) {
+func TestCheckNeedsNoTemporaryDirectoryAndMissesALog(t *testing.T) {
+	dir := stoppedNode(t)
+	if err := os.RemoveAll(filepath.Join(dir, "raft")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("TMPDIR", filepath.Join(dir, "absent"))
+	before := contentsOf(t, dir)
+	_, findings, err := Check(dir, slog.New(slog.DiscardHandler), nil)
+	if err != nil || findings[0].Err != nil || !errors.Is(findings[1].Err, tidemark.ErrCorrupt) {
+		t.Errorf("got %v, %v", findings, err)
+	}
+	if !maps.Equal(before, contentsOf(t, dir)) {
+		t.Error("the directory has changed")
+	}
+}
+
+func TestCheckNamesTheDamagedFile(t *testing.T) {
 	t.Parallel()
-	dir, owner := stoppedNode(t)
+	dir := stoppedNode(t)
 	for path, content := range contentsOf(t, dir) {
 		if filepath.Ext(path) == ".sst" {
 			if err := os.WriteFile(path, []byte("damage"+content[6:]), 0o600); err != nil {
@@ -93,7 +103,7 @@ func TestReadOnlyCheckNamesTheDamagedFile(t *testing.T) {
 			}
 		}
 	}
-	findings, err := checkReadOnly(dir, owner, slog.New(slog.DiscardHandler), nil)
+	_, findings, err := Check(dir, slog.New(slog.DiscardHandler), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
