@@ -5,10 +5,9 @@ import (
 	"fmt"
 	"sync"
 
-	"golang.org/x/sys/unix"
-
 	"tidemark"
 	"tidemark/internal/diskbudget"
+	"tidemark/internal/files/filesystem"
 )
 
 // admission decides whether this node takes a snapshot, and knows what keeps it from getting one. Without that
@@ -27,9 +26,8 @@ type admission struct {
 // budgetOf returns a budget that ends no hold, for a node whose caller does not watch the disk.
 func budgetOf(dir string) *diskbudget.Budget {
 	return diskbudget.New(diskbudget.Config{Free: func() (uint64, error) {
-		var fs unix.Statfs_t
-		err := unix.Statfs(dir, &fs)
-		return fs.Bavail * uint64(fs.Bsize), err
+		space, err := filesystem.SpaceOf(dir)
+		return space.Free, err
 	}})
 }
 

@@ -42,8 +42,8 @@ func (c *diskCollector) Collect(out chan<- prometheus.Metric) {
 	if free, err := c.disk.Free(); err == nil {
 		out <- prometheus.MustNewConstMetric(diskFree, prometheus.GaugeValue, float64(free))
 	}
-	if size, err := sizeBytes(c.disk.dir); err == nil {
-		out <- prometheus.MustNewConstMetric(diskSize, prometheus.GaugeValue, float64(size))
+	if space, err := spaceOf(c.disk.dir); err == nil {
+		out <- prometheus.MustNewConstMetric(diskSize, prometheus.GaugeValue, float64(space.Size))
 	}
 	out <- prometheus.MustNewConstMetric(diskReserve, prometheus.GaugeValue, float64(c.disk.reserve))
 	out <- prometheus.MustNewConstMetric(diskNearlyFull, prometheus.GaugeValue, float64(c.disk.nearlyFull()))

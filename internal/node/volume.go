@@ -6,9 +6,8 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"golang.org/x/sys/unix"
-
 	"tidemark/internal/files/dirsize"
+	"tidemark/internal/files/filesystem"
 )
 
 // Volume is the file system that holds a data directory. Its methods are safe for concurrent use, and count
@@ -32,25 +31,20 @@ type directory string
 
 // Free implements Volume.
 func (d directory) Free() (uint64, error) {
-	stat, err := fileSystemOf(string(d))
-	return stat.Bavail * uint64(stat.Bsize), err
+	space, err := spaceOf(string(d))
+	return space.Free, err
 }
 
-// sizeBytes returns what is used plus what Free returns, so that both give the percentage that df(1) shows.
-func sizeBytes(dir string) (uint64, error) {
-	stat, err := fileSystemOf(dir)
-	return (stat.Blocks - stat.Bfree + stat.Bavail) * uint64(stat.Bsize), err
-}
-
-// fileSystemOf describes the file system of a directory that need not exist yet.
-func fileSystemOf(dir string) (stat unix.Statfs_t, err error) {
+// spaceOf returns the space of the file system of a directory that need not exist yet.
+func spaceOf(dir string) (filesystem.Space, error) {
 	for {
-		if err = unix.Statfs(dir, &stat); err == nil {
-			return stat, nil
+		space, err := filesystem.SpaceOf(dir)
+		if err == nil {
+			return space, nil
 		}
 		parent := filepath.Dir(dir)
 		if !errors.Is(err, fs.ErrNotExist) || parent == dir {
-			return unix.Statfs_t{}, fmt.Errorf("free space of %s: %w", dir, err)
+			return filesystem.Space{}, fmt.Errorf("free space of %s: %w", dir, err)
 		}
 		dir = parent
 	}

@@ -10,9 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"tidemark/internal/failstop/pause"
+	"tidemark/internal/files/filesystem"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
@@ -78,12 +77,12 @@ func (r *run) endure(ctx context.Context) {
 
 // checkLoad returns why the load cannot go on, or nil.
 func (r *run) checkLoad() error {
-	var space unix.Statfs_t
-	if err := unix.Statfs(r.Out, &space); err != nil {
+	space, err := filesystem.SpaceOf(r.Out)
+	if err != nil {
 		return err
 	}
-	if free := space.Bavail * uint64(space.Bsize); free < leastFree {
-		return fmt.Errorf("only %d MiB of the disk are free; make room, or limit the rate", free>>20)
+	if space.Free < leastFree {
+		return fmt.Errorf("only %d MiB of the disk are free; make room, or limit the rate", space.Free>>20)
 	}
 	if !r.selftest.Running() {
 		return errors.New("tidemark selftest has exited")

@@ -10,9 +10,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 
 	"tidemark/bench/process"
+	"tidemark/internal/files/filesystem"
 )
 
 // storePath begins the names of what is kept of a fill. Each build has its own: an older one cannot read that of a
@@ -87,11 +87,11 @@ func checkRoom(backup, dir string, nodes int) error {
 	if err != nil {
 		return err
 	}
-	var disk syscall.Statfs_t
-	if err := syscall.Statfs(dir, &disk); err != nil {
+	space, err := filesystem.SpaceOf(dir)
+	if err != nil {
 		return fmt.Errorf("read the free space at %s: %w", dir, err)
 	}
-	free := int64(disk.Bavail) * int64(disk.Bsize)
+	free := int64(space.Free)
 	if needed := int64(nodes+1) * info.Size(); free < needed {
 		return fmt.Errorf("%s needs %d MiB of free disk, and there are %d; choose another --dir, or smaller stores",
 			backup, needed>>20, free>>20)

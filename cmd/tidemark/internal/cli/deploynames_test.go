@@ -35,7 +35,7 @@ func TestDeployGivesCertificatesTheirNames(t *testing.T) {
 		"origins:", "certificate-hosts: gateways.example.com\n  origins:",
 	}
 	for _, flags := range []string{"", "--renew all"} {
-		if got := s.try(flags, further...); got.status != 0 || strings.Contains(got.out, "loses") {
+		if got := s.try(flags, further...); got.status != 0 || strings.Contains(got.out, "does not list") {
 			t.Fatal(got.out, got.err)
 		}
 		s.hasNames("n1", nodeCertificate, "db.example.com", nodesName)
@@ -60,9 +60,30 @@ func TestDeployAddsTheNameOfTheNodesAndDropsNoOther(t *testing.T) {
 	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed})
 	must.Get(0, os.WriteFile(s.in("certs/node-n1.crt"), text, 0o600))
 
-	s.says(s.changes("n1/tidemark.tls-cert n1/tidemark.tls-key", ""), "node@n1 loses proxy.example.com when it is renewed")
+	s.says(s.changes("n1/tidemark.tls-cert n1/tidemark.tls-key", ""), "node@n1 keeps proxy.example.com")
 	s.hasNames("n1", nodeCertificate, "proxy.example.com", nodesName)
 	s.changes("", "")
+}
+
+func TestARenewalKeepsTheNamesOfACertificate(t *testing.T) {
+	s := writtenSite(t)
+	cert := func(status int, flags string) {
+		t.Helper()
+		if got := runLine(t.Context(), "cert node n1 "+flags, "--dir", s.in("certs")); got.status != status {
+			t.Fatalf("%s: status %d: %s", flags, got.status, got.err)
+		}
+	}
+	cert(0, "--host proxy.example.com")
+	cert(0, "--lifetime 9000h")
+	s.says(s.try("--renew n1").out, "node@n1 keeps proxy.example.com", "--drop-host")
+	s.hasNames("n1", nodeCertificate, "proxy.example.com", nodesName)
+	s.try("", "store-cache: 64MiB", "certificate-hosts: db.example.com")
+	s.hasNames("n1", nodeCertificate, "db.example.com", "proxy.example.com", nodesName)
+
+	cert(2, "--drop-host typo.example.com")
+	cert(0, "--drop-host PROXY.example.com")
+	s.try("")
+	s.hasNames("n1", nodeCertificate, "db.example.com", nodesName)
 }
 
 func TestDeployAppliesADirectoryWithoutAKeyOfTheAdmin(t *testing.T) {

@@ -155,45 +155,26 @@ func (i *issuer) certificate(s *server) (pki.Files, error) {
 		}
 		shared = []string{pki.NodesName(i.cluster)}
 	}
-	if files := pairAt(i.dir.in("certs", prefix+name)); i.keeps(files, s.machine.name, hosts...) {
-		others, err := i.otherHosts(s, files, slices.Concat(hosts, shared))
-		if err != nil || i.keeps(files, s.machine.name, shared...) {
-			return files, err
-		}
-		// An earlier release has issued it. Nobody has asked for a change, so it loses no host.
-		hosts = append(hosts, others...)
+	others := i.authority.OtherHosts(prefix+name, hosts)
+	if len(others) > 0 {
+		i.unlisted = append(i.unlisted, fmt.Sprintf("The certificate of %s keeps %s, which the file does not list. "+
+			"List such a name in %s, or remove it with `tidemark cert %s %s --dir %s --drop-host NAME`.", s.id(),
+			strings.Join(others, ", "), hostsKey, strings.TrimSuffix(prefix, "-"), name, i.dir.in("certs")))
+	}
+	files := pairAt(i.dir.in("certs", prefix+name))
+	if i.keeps(files, s.machine.name, slices.Concat(hosts, shared)...) {
+		return files, nil
 	}
 	if s.kind == node { // Only nodes read the revocation list, and they accept no other server's certificate.
 		if err := i.setAside(prefix + name); err != nil {
 			return pki.Files{}, err
 		}
 	}
-	files, err := issue(name, hosts, i.certificateLifetime)
+	files, err := issue(name, append(hosts, others...), i.certificateLifetime)
 	if errors.Is(err, tidemark.ErrInvalid) {
 		err = &Mistake{cmp.Or(s.hostsLine, s.machine.line), fmt.Errorf("%s: %w", s.id(), err)}
 	}
 	return files, err
-}
-
-// otherHosts returns the hosts of a certificate beyond the listed ones, and notes that a renewal drops them.
-func (i *issuer) otherHosts(s *server, files pki.Files, listed []string) ([]string, error) {
-	certificates, err := pki.ReadCertificates(files.Cert)
-	if err != nil {
-		return nil, err
-	}
-	others := slices.DeleteFunc(certificates[0].DNSNames, func(name string) bool {
-		return slices.ContainsFunc(listed, func(host string) bool { return strings.EqualFold(host, name) })
-	})
-	for _, ip := range certificates[0].IPAddresses {
-		if !slices.ContainsFunc(listed, func(host string) bool { return ip.Equal(net.ParseIP(host)) }) {
-			others = append(others, ip.String())
-		}
-	}
-	if len(others) > 0 {
-		i.unlisted = append(i.unlisted, fmt.Sprintf("The certificate of %s loses %s when it is renewed. "+
-			"If callers use such a name, list it in %s.", s.id(), strings.Join(others, ", "), hostsKey))
-	}
-	return others, nil
 }
 
 // key makes sure that a holder has a key, and reports whether the cluster has had it.

@@ -57,34 +57,42 @@ func certCACommand(a *kit.App, dir *string) *cobra.Command {
 }
 
 func certNodeCommand(a *kit.App, dir *string) *cobra.Command {
-	var hosts []string
-	cmd := issueCommand(a, dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
-		if len(hosts) == 0 {
-			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which clients reach the node")
-		}
-		return ca.IssueNode(name, hosts, lifetime)
-	})
+	cmd := issueForHostsCommand(a, dir, "node", (*pki.Authority).IssueNode)
 	cmd.Use, cmd.Short = "node NODE-ID", "Issue the certificate of a node"
-	cmd.Long = `Write node-NODE-ID.crt and .key, in place of older ones. A running node reads them by itself.
-Beside each --host, the certificate has the name that all nodes share: ` + pki.NodesName("CLUSTER") + "."
-	cmd.Flags().StringArrayVar(&hosts, "host", nil,
-		"DNS `name` or IP address by which clients reach the node; may be repeated")
+	cmd.Long = `Write node-NODE-ID.crt and .key, in place of older ones, whose hosts the certificate keeps. A running
+node reads the files by itself. Beside each --host, the certificate has the name that all nodes share:
+` + pki.NodesName("CLUSTER") + "."
 	return cmd
 }
 
 func certServerCommand(a *kit.App, dir *string) *cobra.Command {
-	var hosts []string
-	cmd := issueCommand(a, dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
-		if len(hosts) == 0 {
-			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which callers reach the server")
-		}
-		return ca.IssueServer(name, hosts, lifetime)
-	})
+	cmd := issueForHostsCommand(a, dir, "server", (*pki.Authority).IssueServer)
 	cmd.Use, cmd.Short = "server NAME", "Issue the certificate of a gateway or a search server"
-	cmd.Long = `Write server-NAME.crt and .key, in place of older ones, for --device-cert or --search-cert. Its holder
-can neither join the cluster nor sign in to it.`
+	cmd.Long = `Write server-NAME.crt and .key, for --device-cert or --search-cert. They replace older ones, whose hosts
+the certificate keeps. Its holder can neither join the cluster nor sign in to it.`
+	return cmd
+}
+
+// issueForHostsCommand is issueCommand for a node or a server, as kind says.
+func issueForHostsCommand(
+	a *kit.App, dir *string, kind string, issue func(*pki.Authority, string, []string, time.Duration) (pki.Files, error),
+) *cobra.Command {
+	var hosts, dropped []string
+	cmd := issueCommand(a, dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
+		others := ca.OtherHosts(kind+"-"+name, hosts)
+		if absent := pki.WithoutHosts(dropped, others); len(absent) > 0 {
+			return pki.Files{}, exit.Usagef("--drop-host has %q, which the certificate lacks or --host names", absent[0])
+		}
+		all := append(hosts, pki.WithoutHosts(others, dropped)...)
+		if len(all) == 0 {
+			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which callers reach the %s", kind)
+		}
+		return issue(ca, name, all, lifetime)
+	})
 	cmd.Flags().StringArrayVar(&hosts, "host", nil,
-		"DNS `name` or IP address by which callers reach the server; may be repeated")
+		"DNS `name` or IP address by which callers reach the "+kind+"; may be repeated")
+	cmd.Flags().StringArrayVar(&dropped, "drop-host", nil,
+		"DNS `name` or IP address of the older certificate that the new one must not have; may be repeated")
 	return cmd
 }
 
