@@ -119,6 +119,21 @@ func (f *Fence) Heed(ctx context.Context, notice []byte) error {
 	return nil
 }
 
+// Dismisses reports whether a notice is known to be of no consequence: the standby that it names has followed this
+// cluster since, or an operator has overruled it. A notice that Heed ignores may still be true, because the cluster may
+// have removed the standby, or may distrust its certificate.
+func (f *Fence) Dismisses(ctx context.Context, notice []byte) bool {
+	_, s, err := standby.ParseNotice(notice)
+	if err != nil {
+		return false
+	}
+	if f.verdicts.Disproved(s) || f.verdicts.Overruled(s) {
+		return true
+	}
+	seen, met := f.registry.Seen(s.Standby)
+	return met && seen.Incarnation == s.Incarnation && f.stillFollows(ctx, s)
+}
+
 // admit reports whether a notice is authentic, and names a standby of this cluster. It does not wait for the network.
 func (f *Fence) admit(data []byte) (arrivedNotice, bool) {
 	notice, s, err := standby.ParseNotice(data)

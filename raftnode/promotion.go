@@ -15,6 +15,7 @@ import (
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/internal/standby"
+	"tidemark/raftnode/peer"
 )
 
 // Promotion says what it would mean to make a standby a cluster of its own. Its times are of the cluster clock.
@@ -95,7 +96,8 @@ func (p *Promotion) measure(cfg *Config, dir *Directory, logs Logs) error {
 
 // isCopy reports whether another directory has made a standby's last contact.
 func isCopy(dir *Directory, c standby.Contact) bool {
-	return c.Home != 0 && c.Home != datadir.Home(dir)
+	here := standby.ContactOf(dir)
+	return (c.Home != 0 && c.Home != here.Home) || (c.Born != 0 && here.Born != 0 && c.Born != here.Born)
 }
 
 // recordPromotion leaves what the node will tell the old site, if it is the standby itself. The state machine must not
@@ -130,35 +132,67 @@ func recordPromotion(cfg *Config, dir *Directory, logs Logs, epoch uint32) error
 // probeTimeout lets TCP repeat its first packet twice.
 const probeTimeout = 5 * time.Second
 
-// probe sorts the members by whether their Raft port accepts a connection. It attempts no handshake, so a node also
-// counts if it is frozen, or if a certificate has expired.
+// probe sorts the members by whether their Raft port accepts a connection. A node therefore also counts if it is frozen.
 func (p *Promotion) probe(ctx context.Context, cfg *Config, members []Peer) {
+	p.Causes = map[string]error{}
+	for _, m := range probeAll(ctx, cfg, members, func(net.Conn) bool { return false }) {
+		if m.Err == nil {
+			p.Answering = append(p.Answering, m.Peer)
+		} else {
+			p.Silent = append(p.Silent, m.Peer)
+			p.Causes[m.ID] = m.Err
+		}
+	}
+}
+
+// Probed is what was found at the Raft address of a member.
+type Probed struct {
+	Peer
+	// Err is nil if the address accepts a connection.
+	Err error
+	// Running says that a node answers there. Otherwise that may be a proxy, or a node that is frozen.
+	Running bool
+}
+
+// ProbeMembers tries to reach the members of a stopped node's cluster, before Recover. The result has the node itself
+// only if one runs at its address, as the original of a copied directory does. ProbeMembers changes no data, and fails
+// as Recover does.
+func ProbeMembers(ctx context.Context, cfg Config) (found []Probed, err error) {
+	err = withStoppedNode(&cfg, func(dir *Directory, logs Logs) error {
+		members, err := lastMembers(dir, logs, cfg.Machine)
+		if err != nil {
+			return err
+		}
+		found = slices.DeleteFunc(probeAll(ctx, &cfg, members, peer.IsNode), func(m Probed) bool {
+			return m.ID == cfg.NodeID && !m.Running
+		})
+		return ctx.Err() // an interrupted probe proves no silence
+	})
+	return found, err
+}
+
+// probeAll dials all members at once. It attempts no handshake, so it needs no certificate.
+func probeAll(ctx context.Context, cfg *Config, members []Peer, isNode func(net.Conn) bool) []Probed {
 	dial := cfg.DialContext
 	if dial == nil {
 		dial = new(net.Dialer).DialContext
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	errs := make([]error, len(members))
+	found := make([]Probed, len(members))
 	var probes sync.WaitGroup
 	for i, m := range members {
 		probes.Go(func() {
-			var conn net.Conn
-			if conn, errs[i] = dial(ctx, "tcp", m.Address); errs[i] == nil {
-				conn.Close()
+			conn, err := dial(ctx, "tcp", m.Address)
+			if found[i] = (Probed{Peer: m, Err: err}); err == nil {
+				defer conn.Close()
+				defer context.AfterFunc(ctx, func() { conn.Close() })()
+				found[i].Running = isNode(conn)
 			}
 		})
 	}
 	probes.Wait()
-	p.Causes = map[string]error{}
-	for i, m := range members {
-		if errs[i] == nil {
-			p.Answering = append(p.Answering, m)
-		} else {
-			p.Silent = append(p.Silent, m)
-			p.Causes[m.ID] = errs[i]
-		}
-	}
+	return found
 }
 
 // lastMembers returns the members of the cluster that a stopped node has last run in, or was recovered to.

@@ -9,7 +9,6 @@ import (
 	"tidemark"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/internal/standby"
 	"tidemark/raftnode/peer"
@@ -52,19 +51,21 @@ func (n *Node) openStandby() (err error) {
 		return nil
 	}
 	n.markedStandby = true
-	return standby.Mark(dir, standby.Contact{Home: datadir.Home(n.dir)})
+	return standby.Mark(dir, standby.ContactOf(n.dir))
 }
 
 // watchContact runs until the node stops. A directory that was moved is no copy once it has heard the leader.
 func (n *Node) watchContact() {
 	contact, _, _ := standby.ReadMark(n.dir.Path()) // Open has just read it, and a failure costs only a write
-	standby.WatchContact(n.ctx, contact.Home != datadir.Home(n.dir), n.raft.LastContact, n.recordContact)
+	here := standby.ContactOf(n.dir)
+	standby.WatchContact(n.ctx, contact.Home != here.Home || contact.Born != here.Born, n.raft.LastContact, n.recordContact)
 }
 
 // recordContact leaves a promotion what it needs to say how much may be lost.
 func (n *Node) recordContact(heard time.Time) bool {
 	now := n.clock.Now()
-	contact := standby.Contact{Heard: now.Add(-time.Since(heard)), Home: datadir.Home(n.dir)}
+	contact := standby.ContactOf(n.dir)
+	contact.Heard = now.Add(-time.Since(heard))
 	if staleness := n.Staleness(); staleness != Never {
 		contact.Complete = now.Add(-staleness)
 	}

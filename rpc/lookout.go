@@ -5,10 +5,12 @@ import (
 	"context"
 	"time"
 
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -26,10 +28,18 @@ func (s *Server) ReportBackup(
 	if err := cmp.Or(badEnd, badBegin); err != nil {
 		return nil, err
 	}
+	var keepFor time.Duration
+	for _, text := range metadata.ValueFromIncomingContext(ctx, wire.BackupKeepForKey) {
+		var err error
+		if keepFor, err = time.ParseDuration(text); err != nil || keepFor < 0 {
+			return nil, tidemark.Invalid(wire.BackupKeepForKey, "must be a duration such as 336h")
+		}
+	}
 	history := tidemark.History{Cluster: cluster, Epoch: end.GetEpoch()}
 	now, err := s.service.ReportBackup(ctx, &lookout.BackupReport{
 		Event: lookout.Event(req.GetEvent()), Schedule: req.GetSchedule(), Every: req.GetEvery().AsDuration(),
 		Began: began, End: tidemark.Position{History: history, Index: end.GetIndex()}, Full: req.GetFull(),
+		KeepFor: keepFor,
 	})
 	return &tidemarkv1.ReportBackupResponse{ClusterTime: toMoment(now)}, err
 }

@@ -43,6 +43,9 @@ type Config struct {
 	Bucket bucket.Bucket
 	// Grace is how long an object stays after its run is gone, for the backups that have the run; 0 is DefaultGrace.
 	Grace time.Duration
+	// KeptFor, if it is not nil, lengthens Grace to the longest time for which backups are kept. It also reports
+	// whether any schedule has named such a time.
+	KeptFor func() (longest time.Duration, known bool)
 	// CacheBytes bounds the contents of runs that stay in memory; 0 is DefaultCacheBytes.
 	CacheBytes int64
 
@@ -50,10 +53,11 @@ type Config struct {
 	Voters Voters
 	// Fence makes the archive a channel of the fence. It may be nil.
 	Fence Fence
-	// Home identifies the node's data directory, as ID/PLACE. A copy of the directory has the same ID and another
-	// PLACE.
-	// It is empty if that is not known.
+	// Home identifies the node's data directory, as ID/PLACE. It is empty if that is not known. A copy of the
+	// directory has the same ID. On another volume it may also have the same PLACE, and then only Born differs.
 	Home string
+	// Born is when the directory was made or copied, or 0 if that is not known.
+	Born int64
 }
 
 // Archive is the archive as one node uses it. All methods are safe for concurrent use.
@@ -105,6 +109,18 @@ func (a *Archive) Close() { a.fetcher.cancel() }
 
 // Configured reports whether the node has a bucket.
 func (a *Archive) Configured() bool { return a.Bucket != nil }
+
+// PresentGrace returns how long an object stays after its run is gone.
+func (a *Archive) PresentGrace() time.Duration {
+	if a.KeptFor == nil {
+		return a.Grace
+	}
+	longest, known := a.KeptFor()
+	if !known { // A new or restored node has heard of no schedule yet.
+		longest = a.store.Applied().ArchiveGrace
+	}
+	return max(a.Grace, longest)
+}
 
 func (a *Archive) history() tidemark.History { return a.store.Applied().History }
 

@@ -87,7 +87,7 @@ func (a *Archive) inspect(ctx context.Context) error {
 		return a.dispute(ctx, a.own(&state))
 	case err != nil:
 	case !current || state.Owner(a.own(&state)) == nil || state.Location != a.location() ||
-		a.store.Applied().ArchiveGrace != a.Grace:
+		a.store.Applied().ArchiveGrace != a.PresentGrace():
 		err = a.begin(ctx)
 	}
 	if err == nil {

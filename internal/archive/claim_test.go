@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -73,13 +74,18 @@ func TestCopyOnlyReadsUntilItIsClaimed(t *testing.T) {
 			copied.home = "n1/elsewhere"
 			return copied
 		},
+		"copied to the same inode of another volume": func(n *node) *node {
+			copied := n.cloned()
+			copied.home, copied.born = n.home, n.born+1
+			return copied
+		},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, first *node) {
 				first.fill("conv/1", 1, 30)
 				pass(ripe)
 				live := first.successor(2)
-				live.home = "n1/here"
+				live.home, live.born = "n1/here", 1
 				live.start(first.bucket.Bucket)
 				pass(2 * grace)
 				drill := copyOf(live)
@@ -195,6 +201,37 @@ func TestDirectoriesThatMoveOneByOneAreNoCopy(t *testing.T) {
 		n.fill("conv/1", 1, 30)
 		pass(ripe)
 		n.wantRuns("1-28")
+	})
+}
+
+// Earlier versions have recorded no birth, and a file system may stop telling it.
+func TestAHomeWithoutItsBirthIsNoCopy(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		for _, born := range []int64{0, 7, 0} {
+			n.home, n.born = "n1/here", born
+			n.start(n.bucket.Bucket)
+			pass(round)
+			n.wantFailure("")
+		}
+	})
+}
+
+func TestTheGraceFollowsTheBackups(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		n.keptFor = func() (time.Duration, bool) { return 4 * grace, true }
+		n.start(n.bucket.Bucket)
+		n.fill("conv/1", 1, 30)
+		pass(ripe)
+		n.do(redaction("conv/1", 3))
+		pass(round)
+		n.keptFor = func() (time.Duration, bool) { return 0, false } // as on a new node
+		n.start(n.bucket.Bucket)
+		if pass(3 * grace); len(n.bucket.Deleted()) > 0 {
+			t.Errorf("backups still need %q", n.bucket.Deleted())
+		}
+		if pass(2 * grace); len(n.bucket.Deleted()) == 0 {
+			t.Error("the garbage stays")
+		}
 	})
 }
 

@@ -51,7 +51,7 @@ type collector struct {
 // Tend is the leader's share of each round: it sweeps and compares if that is due, and deletes garbage after its grace.
 // It stops deleting after a time, and goes on at the next call.
 func (a *Archive) Tend(ctx context.Context, budget time.Duration) error {
-	c := collector{Archive: a, grace: a.Grace, until: time.Now().Add(budget), progress: func(Collection) {}}
+	c := collector{Archive: a, grace: a.PresentGrace(), until: time.Now().Add(budget), progress: func(Collection) {}}
 	return a.failures.outcome(ctx, tending, c.run(ctx))
 }
 

@@ -24,6 +24,8 @@ type Fence interface {
 	MissesStandby() bool
 	// Heed returns nil if the cluster may go on in spite of a notice. Otherwise it may end the process.
 	Heed(ctx context.Context, notice []byte) error
+	// Dismisses reports whether a notice is known to be of no consequence.
+	Dismisses(ctx context.Context, notice []byte) bool
 }
 
 const (
@@ -61,7 +63,8 @@ func (a *Archive) KeepFence(ctx context.Context) {
 	var posted []byte
 	var postedAt, lookedAt time.Time
 	for running := true; running; running = pause.For(ctx, noticeInterval) {
-		if a.Fence.MissesStandby() || time.Since(lookedAt) >= calmInterval {
+		_, replaceable := a.Fence.Replaceable()
+		if replaceable && (a.Fence.MissesStandby() || time.Since(lookedAt) >= calmInterval) {
 			lookedAt = time.Now()
 			notice, err := a.readNotice(ctx, noticeTimeout)
 			warn("cannot look for the notice of a promotion in the archive", err)
@@ -94,10 +97,7 @@ func (a *Archive) readNotice(ctx context.Context, timeout time.Duration) ([]byte
 	if a.Fence == nil {
 		return nil, nil
 	}
-	own, ok := a.Fence.Replaceable()
-	if !ok {
-		return nil, nil
-	}
+	own, _ := a.Fence.Replaceable()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	notice, err := a.objects.get(ctx, noticeName(own), maxNoticeBytes)
@@ -111,7 +111,8 @@ func (a *Archive) readNotice(ctx context.Context, timeout time.Duration) ([]byte
 }
 
 // deleteObject is the only way to delete. The garbage of a replaced cluster may hold messages of its successor, so a
-// leader that cannot look for the notice deletes nothing.
+// leader deletes nothing if it cannot look for the notice, or finds one that it cannot dismiss. It also looks if the
+// cluster has no standby any more.
 func (a *Archive) deleteObject(ctx context.Context, name string) error {
 	notice, err := a.readNotice(ctx, requestTimeout)
 	if notice != nil {
@@ -119,6 +120,11 @@ func (a *Archive) deleteObject(ctx context.Context, name string) error {
 	}
 	if err != nil {
 		return err
+	}
+	if notice != nil && !a.Fence.Dismisses(ctx, notice) {
+		own, _ := a.Fence.Replaceable()
+		return unavailable("a promoted standby may need this cluster's objects, so nothing is deleted: " +
+			"if that cluster is gone for good, delete " + noticeName(own) + " from the archive")
 	}
 	return a.objects.delete(ctx, name)
 }

@@ -24,11 +24,23 @@ type siteFence struct {
 	heeded atomic.Int64
 	// followed says that the standby answers.
 	followed atomic.Bool
+	// removed says that the old site has removed its standby.
+	removed bool
 }
 
-func (f *siteFence) Notice() (tidemark.History, []byte)    { return f.old, f.notice }
-func (f *siteFence) Replaceable() (tidemark.History, bool) { return f.old, f.notice == nil }
-func (f *siteFence) MissesStandby() bool                   { return !f.followed.Load() }
+func (f *siteFence) Notice() (tidemark.History, []byte) { return f.old, f.notice }
+func (f *siteFence) MissesStandby() bool                { return !f.followed.Load() }
+
+func (f *siteFence) Replaceable() (tidemark.History, bool) {
+	if f.notice != nil {
+		return tidemark.History{Cluster: f.old.Cluster, Epoch: f.old.Epoch + 2}, false
+	}
+	return f.old, !f.removed
+}
+
+func (f *siteFence) Dismisses(_ context.Context, notice []byte) bool {
+	return string(notice) == "of a copy"
+}
 
 func (f *siteFence) Heed(_ context.Context, notice []byte) error {
 	if string(notice) != "promoted" {
@@ -78,6 +90,27 @@ func TestAnOldSiteFindsTheNoticeAndDeletesNothing(t *testing.T) {
 		n.start(objects)
 		if err := collect(); err != nil || len(n.bucket.Deleted()) == 0 {
 			t.Errorf("without the fence, the old site had nothing to delete: %v", err)
+		}
+	})
+}
+
+func TestANoticeThatStopsNoNodeStopsDeletions(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		n.fill("conv/1", 1, 30)
+		pass(ripe)
+		promoted, objects := n.restored(2), n.bucket.Bucket
+		old := &siteFence{old: n.store.Applied().History, removed: true}
+		n.fence = old
+		n.start(objects)
+		n.do(redaction("conv/1", 3))
+		for _, notice := range []string{"distrusted", "of a copy"} {
+			promoted.fence = &siteFence{old: old.old, notice: []byte(notice)}
+			promoted.start(objects)
+			pass(time.Minute)
+			_, err := n.archive.Collect(t.Context(), 0, func(archive.Collection) {})
+			if goesOn := notice == "of a copy"; (err == nil) != goesOn || (len(n.bucket.Deleted()) > 0) != goesOn {
+				t.Errorf("beside the notice %q, the old site has deleted %q: %v", notice, n.bucket.Deleted(), err)
+			}
 		}
 	})
 }

@@ -110,7 +110,7 @@ func (a *Archive) begin(ctx context.Context) error {
 	if err := a.publish(ctx, own, &m); err != nil {
 		return err
 	}
-	return a.record(ctx, fsm.TendArchive{Begin: true, Seal: m.Seal, Location: a.location(), Grace: a.Grace})
+	return a.record(ctx, fsm.TendArchive{Begin: true, Seal: m.Seal, Location: a.location(), Grace: a.PresentGrace()})
 }
 
 func formerOwners(state *query.ArchiveState, own tidemark.History) (names []string) {

@@ -46,10 +46,12 @@ type node struct {
 	archive *archive.Archive
 	bucket  *buckettest.Faulty
 	stop    func()
-	// voters, fence and home go into the next start.
-	voters archive.Voters
-	fence  archive.Fence
-	home   string
+	// voters, fence, home, born and keptFor go into the next start.
+	voters  archive.Voters
+	fence   archive.Fence
+	home    string
+	born    int64
+	keptFor func() (time.Duration, bool)
 	// full makes the disk nearly full.
 	full atomic.Bool
 
@@ -80,6 +82,7 @@ func (n *node) start(b bucket.Bucket) {
 		n.stop()
 	}
 	cfg := archive.Config{Grace: grace, CacheBytes: 1, Voters: n.voters, Fence: n.fence, Home: n.home}
+	cfg.Born, cfg.KeptFor = n.born, n.keptFor
 	if b != nil {
 		n.bucket = buckettest.NewFaulty(b)
 		cfg.Bucket = n.bucket

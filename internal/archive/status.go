@@ -38,7 +38,7 @@ type Status struct {
 func (a *Archive) Status() (s Status, err error) {
 	o := a.objects
 	s = Status{
-		Grace: a.Grace, CompareEvery: a.compareEvery(), Failure: a.failures.oldest(),
+		Grace: a.PresentGrace(), CompareEvery: a.compareEvery(), Failure: a.failures.oldest(),
 		Waiting: a.waiting.Load(), CacheBytes: a.fetcher.cacheBytes(),
 		Moved: a.moved.Load(), Thawed: a.thawed.Load(), Damages: a.damages.Load(),
 		Puts: o.puts.Load(), Gets: o.gets.Load(), Lists: o.lists.Load(), Deletes: o.deletes.Load(),

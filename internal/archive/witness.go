@@ -34,6 +34,7 @@ type question struct {
 // answer is that of one node.
 type answer struct {
 	Home string `json:"home,omitempty"`
+	Born int64  `json:"born,omitempty"`
 	// Failure is empty if the node has read the object.
 	Failure string `json:"failure,omitempty"`
 }
@@ -49,7 +50,7 @@ func (a *Archive) Answer(ctx context.Context, encoded []byte) ([]byte, error) {
 	if err := json.Unmarshal(encoded, &q); err != nil || q.Size > 2*raftlog.MaxEntryBytes {
 		return nil, errors.New("the question about the archive is malformed")
 	}
-	reply := answer{Home: a.Home}
+	reply := answer{Home: a.Home, Born: a.Born}
 	if q.Name != "" {
 		if err := a.look(ctx, q); err != nil {
 			reply.Failure = err.Error()
@@ -121,33 +122,48 @@ const homesPatience = 2 * time.Second
 
 var errNoMajority = unavailable("no majority of the voters answers the leader")
 
-// homes returns those of a majority of the voters or more, sorted.
-func (a *Archive) homes(ctx context.Context) ([]string, error) {
+// homes returns those of a majority of the voters or more, sorted. A home whose birth is known is there twice, also as
+// HOME/BORN, because a leader of an earlier version looks for the home alone.
+func (a *Archive) homes(ctx context.Context) (homes []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, homesPatience)
 	defer cancel()
 	answers, others := a.poll(ctx, question{})
-	homes := []string{a.Home}
+	replies := []answer{{Home: a.Home, Born: a.Born}}
 	for range others {
 		if reply := <-answers; reply.Failure == "" {
-			homes = append(homes, reply.Home)
+			replies = append(replies, reply)
 		}
 	}
-	if len(homes) <= othersInMajority(others) {
+	if len(replies) <= othersInMajority(others) {
 		return nil, errNoMajority
 	}
+	for _, reply := range replies {
+		if reply.Home == "" {
+			continue
+		}
+		if homes = append(homes, reply.Home); reply.Born != 0 {
+			homes = append(homes, fmt.Sprintf("%s/%d", reply.Home, reply.Born))
+		}
+	}
 	slices.Sort(homes)
-	return slices.DeleteFunc(homes, func(home string) bool { return home == "" }), nil
+	return homes, nil
 }
 
 // areCopies reports whether some of the present data directories are copies of recorded ones, and none is an original.
 // Directories that move one by one are no copies, because the leader records them in each round.
 func areCopies(present, recorded []string) (copies bool) {
 	for _, home := range present {
-		if slices.Contains(recorded, home) {
+		// If both lists have the birth of a home, the entries with the birth decide.
+		if slices.Contains(recorded, home) && !(hasBelow(present, home) && hasBelow(recorded, home)) {
 			return false
 		}
 		id, _, _ := strings.Cut(home, "/")
-		copies = copies || slices.ContainsFunc(recorded, func(r string) bool { return strings.HasPrefix(r, id+"/") })
+		copies = copies || hasBelow(recorded, id)
 	}
 	return copies
+}
+
+// hasBelow reports whether one of the homes has further parts after a prefix.
+func hasBelow(homes []string, prefix string) bool {
+	return slices.ContainsFunc(homes, func(home string) bool { return strings.HasPrefix(home, prefix+"/") })
 }

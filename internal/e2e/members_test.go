@@ -111,18 +111,27 @@ func TestRecoverFromDeadMajority(t *testing.T) {
 	}
 	parse(t, c.cli("", "read", "load/0", "--limit", "1", "-o", "json"), &before)
 	_, place := c.feedAfter("load/", "--limit", "1")
+	left := c.Nodes[0]
+	peers := filepath.Join(c.dir, "peers.json")
+	if err := os.WriteFile(peers, fmt.Appendf(nil, `[{"id": %q, "address": %q}]`, left.ID, left.RaftListen), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	recovery := []string{"recover", "--data-dir", left.DataDir, "--peers", peers}
+	copied := filepath.Join(c.dir, "copy")
+	c.stopAll()
+	if err := os.CopyFS(copied, os.DirFS(left.DataDir)); err != nil {
+		t.Fatal(err)
+	}
+	c.startAll()
+	wantFailure(t, tidemark(t, "", "recover", "--data-dir", copied, "--peers", peers, "--yes"), 1, "two clusters")
 	c.stopAll()
 	for _, node := range c.Nodes[1:] {
 		if err := os.RemoveAll(node.DataDir); err != nil {
 			t.Fatal(err)
 		}
 	}
-	left := c.Nodes[0]
-	peers := filepath.Join(c.dir, "peers.json")
-	if err := os.WriteFile(peers, fmt.Appendf(nil, `[{"id": %q, "address": %q}]`, left.ID, left.RaftListen), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if r := tidemark(t, "", "recover", "--data-dir", left.DataDir, "--peers", peers); r.status != 0 {
+	wantFailure(t, tidemark(t, "", recovery...), 1, "not confirmed", "--yes")
+	if r := tidemark(t, "", append(recovery, "--yes")...); r.status != 0 {
 		t.Fatalf("exit status %d\n%s%s", r.status, r.stdout, r.stderr)
 	}
 	c.Nodes = c.Nodes[:1]

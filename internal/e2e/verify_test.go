@@ -27,10 +27,10 @@ func TestVerifyAcrossClusters(t *testing.T) {
 		}
 	}
 
-	copied.cli("", "trim", "conv/1", "--up-to", "10", "--yes")
+	copied.cli("", "trim", "conv/1", "--first", "10")
 	wantFailure(t, verify(original, copied), 1, "the timeline differs")
 	wantFailure(t, verify(copied, original), 1, "the timeline differs")
-	original.cli("", "trim", "conv/1", "--up-to", "10", "--yes")
+	original.cli("", "trim", "conv/1", "--first", "10")
 	if r := verify(copied, original); r.status != 0 {
 		t.Errorf("both are trimmed alike: %+v", r)
 	}

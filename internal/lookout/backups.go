@@ -120,6 +120,18 @@ func (b *Backups) RestorePoint() (point time.Time) {
 	return point
 }
 
+// KeptFor returns the longest time for which a schedule keeps backups, and reports whether any has named such a time.
+// A schedule that has ended counts until its last backup is that old.
+func (b *Backups) KeptFor() (longest time.Duration, known bool) {
+	for _, r := range b.shared() {
+		known = known || r.Plan.KeepFor > 0
+		if r.runs() || b.Now().Sub(r.Plan.At) < r.Plan.KeepFor {
+			longest = max(longest, r.Plan.KeepFor)
+		}
+	}
+	return longest, known
+}
+
 // StoredSince reports whether a backup that reaches a log index was stored after a time of the cluster clock.
 func (b *Backups) StoredSince(since time.Time, index uint64) bool {
 	for _, r := range b.shared() {

@@ -35,6 +35,8 @@ type BackupReport struct {
 	Schedule string
 	// Every is the time between two runs; 0 keeps the last one.
 	Every time.Duration
+	// KeepFor is how long the schedule keeps backups; 0 keeps the last value.
+	KeepFor time.Duration
 	// Began, End and Full describe a stored backup. Began is a time of the cluster clock.
 	Began time.Time
 	End   tidemark.Position
@@ -92,6 +94,8 @@ type plan struct {
 	// Since is when the first run began; zero after the schedule has ended.
 	Since time.Time     `json:"since,omitzero"`
 	Every time.Duration `json:"every_nanos"`
+	// KeepFor outlasts the end of the schedule, as its backups do.
+	KeepFor time.Duration `json:"keep_for_nanos,omitempty"`
 }
 
 type stored struct {
@@ -132,10 +136,12 @@ func (r record) after(report *BackupReport, now time.Time) record {
 	if isAhead(r.Plan.Since, now) { // nothing would be due until then
 		r.Plan.Since = now
 	}
+	keepFor := cmp.Or(report.KeepFor, r.Plan.KeepFor)
 	r.Plan = plan{At: now, Since: cmp.Or(r.Plan.Since, now), Every: cmp.Or(report.Every, r.Plan.Every, day)}
 	if report.Event == ScheduleEnded || report.Schedule == "" {
 		r.Plan = plan{At: now}
 	}
+	r.Plan.KeepFor = keepFor
 	var news record
 	switch report.Event {
 	case Stored:

@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"tidemark/internal/archive"
+	"tidemark/internal/files/filesystem"
 )
 
 // lateArchive passes the leader's questions to the archive, which opens after Raft.
@@ -29,6 +30,7 @@ func (l *lateArchive) answer(ctx context.Context, question []byte) ([]byte, erro
 func (l *lateArchive) open(n *Node, p *Parts) *archive.Archive {
 	cfg := n.cfg.Archive
 	cfg.Voters, cfg.Home = p.Raft, homeOf(p.Directory.Path())
+	cfg.Born = filesystem.Born(filepath.Join(p.Directory.Path(), "NODE"))
 	cfg.Fence = p.Raft.Fence()
 	a := archive.New(cfg, p.Store, p.Raft, n.logger.With("floor", "archive"))
 	l.opened.Store(a)
@@ -36,7 +38,7 @@ func (l *lateArchive) open(n *Node, p *Parts) *archive.Archive {
 }
 
 // homeOf returns the archive.Config.Home of a data directory, or nothing if the file system does not tell. The file
-// NODE is written once and has a random id, so a copy has the same content under another inode.
+// NODE is written once and has a random id, so a copy has the same content in another file.
 func homeOf(dataDir string) string {
 	name := filepath.Join(dataDir, "NODE")
 	content, err := os.ReadFile(name)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"net"
+	"strings"
 	"time"
 )
 
@@ -33,6 +34,15 @@ func (m *Mux) Notify(ctx context.Context, address string, notice []byte) (reply 
 		return nil, err
 	}
 	return readNotice(conn)
+}
+
+// IsNode reports whether a node is at the other end of a new connection, also one that is starting. It sends an empty
+// notice, which needs no certificate and has no effect. Close the connection to end the wait.
+func IsNode(conn net.Conn) bool {
+	_ = writeNotice(conn, nil) // Hold answers and closes without reading.
+	magic := make([]byte, len(prefaceMagic))
+	_, err := io.ReadFull(conn, magic)
+	return err == nil && (string(magic) == prefaceMagic || strings.HasPrefix(noticeMagic, string(magic)))
 }
 
 // answerNotice replies to the notice of a dialer.

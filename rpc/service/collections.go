@@ -98,7 +98,7 @@ func (c *collections) follow(ctx context.Context, r CollectRequest) (collected C
 
 // join returns the collection of a request, which it begins if need be.
 func (c *collections) join(ctx context.Context, r CollectRequest) (*collection, error) {
-	grace := c.archive.Grace
+	grace := c.archive.PresentGrace()
 	if r.Grace != nil {
 		grace = *r.Grace
 	}

@@ -19,6 +19,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/files/durable"
+	"tidemark/internal/files/filesystem"
 	"tidemark/raftnode/logstore"
 )
 
@@ -252,7 +253,7 @@ func (d *Directory) create(name, nodeID string, kind logstore.Kind) error {
 func IdentityOf(d *Directory) Identity { return d.id }
 
 // Home returns the inode of the file NODE, or 0 if it is unknown. The file is written once, so a copy of the directory
-// has another home.
+// on the same volume has another home.
 func Home(d *Directory) uint64 {
 	var stat unix.Stat_t
 	if unix.Stat(filepath.Join(d.path, IdentityFile), &stat) != nil {
@@ -260,6 +261,10 @@ func Home(d *Directory) uint64 {
 	}
 	return stat.Ino
 }
+
+// Born returns when the file NODE was created, or 0 if that is unknown. It tells a copy on another volume, where the
+// inode may be the same.
+func Born(d *Directory) int64 { return filesystem.Born(filepath.Join(d.path, IdentityFile)) }
 
 // Path returns the path of the directory.
 func (d *Directory) Path() string { return d.path }

@@ -35,6 +35,13 @@ type Contact struct {
 	Heard time.Time `json:"heard,omitzero"`
 	// Home is datadir.Home of the directory that has followed the leader, or 0 if it is unknown.
 	Home uint64 `json:"home,omitempty"`
+	// Born is datadir.Born of that directory, or 0 if it is unknown.
+	Born int64 `json:"born,omitempty"`
+}
+
+// ContactOf returns a Contact that names a directory, and has no times.
+func ContactOf(d *datadir.Directory) Contact {
+	return Contact{Home: datadir.Home(d), Born: datadir.Born(d)}
 }
 
 // Mark makes a data directory that of a standby, and records a contact.

@@ -18,6 +18,8 @@ type Archive struct {
 	S3 bucket.Options
 	// Grace is how long an object stays after its messages were removed or brought back.
 	Grace time.Duration
+	// GraceGiven, if it is not nil, says whether an operator has chosen Grace.
+	GraceGiven *bool
 	// Cache bounds the memory for archived messages that were read, in bytes.
 	Cache uint64
 }
@@ -50,6 +52,20 @@ func (a *Archive) open(dataDir string) (archive.Config, error) {
 			"all nodes share the archive, and it must outlast the data of each", a.Location, dataDir)
 	}
 	return cfg, nil
+}
+
+// archiveConfig lets the grace follow the schedules of backups, unless an operator has chosen it.
+func (s *server) archiveConfig() archive.Config {
+	cfg := s.archive
+	if given := s.cfg.Archive.GraceGiven; given != nil && !*given {
+		cfg.KeptFor = func() (time.Duration, bool) {
+			if l := s.lookout.Load(); l != nil {
+				return l.Backups.KeptFor()
+			}
+			return 0, false
+		}
+	}
+	return cfg
 }
 
 // isWithin reports whether a path is a directory or below it. Neither needs to exist.

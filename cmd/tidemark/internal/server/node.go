@@ -24,7 +24,7 @@ func (s *server) nodeConfig() node.Config {
 	cfg.Store.ResidentBytes = int64(s.cfg.StoreHeads)
 	cfg.Store.FilterBytes = int64(s.cfg.IDFilter)
 	cfg.Store.PurgeDelay = s.cfg.eraseAfter()
-	cfg.Archive = s.archive
+	cfg.Archive = s.archiveConfig()
 	cfg.DiskReserve = s.cfg.DiskReserve
 	cfg.CompactionRoom = s.cfg.compactionRoom
 	cfg.ShutdownTimeout = s.cfg.ShutdownTimeout

@@ -139,14 +139,26 @@ type Recovered struct {
 	Archived Archived
 }
 
-// Recover takes a stopped node whose cluster lost its majority for good, and makes it a member of a
-// cluster that consists of the peers.
-func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (Recovered, error) {
-	return recoverWith(dataDir, logger, func(cfg raftnode.Config) ([]raftnode.Peer, error) {
+// Recover takes a stopped node whose cluster lost its majority for good, and makes it a member of a cluster that
+// consists of the peers. It refuses while a member runs. If the cluster has other members, it calls approve with them.
+// If that returns an error, it returns that and changes nothing.
+func Recover(
+	ctx context.Context, dataDir string, peers []raftnode.Peer, logger *slog.Logger, approve func([]raftnode.Probed) error,
+) (Recovered, error) {
+	return recoverWith(dataDir, logger, func(cfg raftnode.Config, asks bool) ([]raftnode.Peer, error) {
 		if !slices.ContainsFunc(peers, func(p raftnode.Peer) bool { return p.ID == cfg.NodeID }) {
 			return nil, fmt.Errorf("the peers do not include this node, %s", cfg.NodeID)
 		}
-		return peers, nil
+		others, err := raftnode.ProbeMembers(ctx, cfg)
+		if i := slices.IndexFunc(others, func(m raftnode.Probed) bool { return m.Running }); i >= 0 {
+			return nil, fmt.Errorf("a node runs at %s, the address of %s, so a recovery could leave two clusters; "+
+				"nothing was changed. If a majority runs, start this node as usual, or use `tidemark rebuild`. "+
+				"Otherwise stop every member first", others[i].Address, others[i].ID)
+		}
+		if err == nil && asks && len(others) > 0 {
+			err = approve(others)
+		}
+		return peers, err
 	})
 }
 
@@ -154,17 +166,13 @@ func Recover(dataDir string, peers []raftnode.Peer, logger *slog.Logger) (Recove
 func Promote(
 	ctx context.Context, dataDir string, logger *slog.Logger, approve func(raftnode.Promotion) error,
 ) (Recovered, error) {
-	return recoverWith(dataDir, logger, func(cfg raftnode.Config) ([]raftnode.Peer, error) {
+	return recoverWith(dataDir, logger, func(cfg raftnode.Config, asks bool) ([]raftnode.Peer, error) {
 		plan, err := raftnode.PlanPromotion(ctx, cfg)
-		if err != nil {
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if err := approve(plan); err != nil {
-			return nil, err
-		}
-		// An operator may take minutes to approve, and the old site may return meanwhile.
-		if plan, err = raftnode.PlanPromotion(ctx, cfg); err != nil {
-			return nil, err
+		case asks:
+			return nil, approve(plan)
 		}
 		return []raftnode.Peer{plan.Self}, RefuseAnswering(plan)
 	})
@@ -193,10 +201,19 @@ func WayBack(plan raftnode.Promotion) string {
 	return "start the standby again"
 }
 
-// recoverWith opens a stopped node, and recovers it with the members that choose returns.
+// recoverWith opens a stopped node, and recovers it with the members that choose returns. It calls choose twice. The
+// first call asks the operator, and has a stand-in, so a refusal or a dry run converts no store. The second call
+// follows because an operator may take minutes, and the other members may return meanwhile.
 func recoverWith(
-	dataDir string, logger *slog.Logger, choose func(raftnode.Config) ([]raftnode.Peer, error),
+	dataDir string, logger *slog.Logger, choose func(cfg raftnode.Config, asks bool) ([]raftnode.Peer, error),
 ) (_ Recovered, err error) {
+	err = withStandIn(dataDir, logger, func(cfg raftnode.Config, _ *pebblestore.Store) error {
+		_, err := choose(cfg, true)
+		return err
+	})
+	if err != nil {
+		return Recovered{}, err
+	}
 	directory, owner, err := claim(dataDir)
 	if err != nil {
 		return Recovered{}, err
@@ -209,7 +226,7 @@ func recoverWith(
 	defer func() { err = errors.Join(err, p.Store.Close()) }()
 	p.Machine = fsm.New(p.Store, fsm.Options{Logger: logger})
 	cfg := offlineRaftConfig(dataDir, owner, logger, p)
-	peers, err := choose(cfg)
+	peers, err := choose(cfg, false)
 	if err != nil {
 		return Recovered{}, err
 	}

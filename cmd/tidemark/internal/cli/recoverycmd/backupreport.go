@@ -30,10 +30,18 @@ type backupReporter struct {
 	// schedule is empty outside any schedule, and every is 0 while it is not known.
 	schedule string
 	every    time.Duration
+	// keepFor is 0 if the run deletes no backups. The archive keeps its objects as long.
+	keepFor time.Duration
 	// began is nil unless a node has taken the report of the beginning. refusal may say why.
 	began   *timestamppb.Timestamp
 	refusal error
 	done    bool
+}
+
+func (r *backupReporter) report(
+	ctx context.Context, request *tidemarkv1.ReportBackupRequest,
+) (*timestamppb.Timestamp, error) {
+	return reportBackup(metadata.AppendToOutgoingContext(ctx, wire.BackupKeepForKey, r.keepFor.String()), r.app, request)
 }
 
 func (r *backupReporter) request(event tidemarkv1.BackupEvent) *tidemarkv1.ReportBackupRequest {
@@ -42,7 +50,7 @@ func (r *backupReporter) request(event tidemarkv1.BackupEvent) *tidemarkv1.Repor
 
 // begin makes the schedule known, so that it becomes overdue even if each run is killed.
 func (r *backupReporter) begin(ctx context.Context) {
-	r.began, r.refusal = reportBackup(ctx, r.app, r.request(tidemarkv1.BackupEvent_BACKUP_EVENT_BEGUN))
+	r.began, r.refusal = r.report(ctx, r.request(tidemarkv1.BackupEvent_BACKUP_EVENT_BEGUN))
 }
 
 // promise returns the context of a request for a backup that counts only after stored.
@@ -61,7 +69,7 @@ func (r *backupReporter) stored(ctx context.Context, made backup.File) {
 		request.BeganAt = r.began
 		request.End = endOfBackup(made)
 		request.Full = made.Full
-		_, err = reportBackup(ctx, r.app, request)
+		_, err = r.report(ctx, request)
 	}
 	if err != nil {
 		r.app.Warnf("the backup is stored, but the cluster has not taken the report of it: %v", err)
@@ -72,7 +80,7 @@ func (r *backupReporter) stored(ctx context.Context, made backup.File) {
 func (r *backupReporter) end(ctx context.Context) {
 	if r.began != nil && !r.done && r.schedule != "" {
 		// Without this report the schedule becomes overdue all the same.
-		_, _ = reportBackup(ctx, r.app, r.request(tidemarkv1.BackupEvent_BACKUP_EVENT_FAILED))
+		_, _ = r.report(ctx, r.request(tidemarkv1.BackupEvent_BACKUP_EVENT_FAILED))
 	}
 }
 

@@ -50,7 +50,7 @@ func (s *backupSchedule) reporter(a *kit.App, flags *pflag.FlagSet, file string)
 	if err := lookout.ValidateSchedule("--schedule", s.name); err != nil {
 		return nil, &exit.UsageError{Err: err}
 	}
-	return &backupReporter{app: a, schedule: s.name, every: s.every}, nil
+	return &backupReporter{app: a, schedule: s.name, every: s.every, keepFor: s.keepFor}, nil
 }
 
 // usualInterval stands in for --every. While the folder has few backups, the interval that the cluster knows stays:

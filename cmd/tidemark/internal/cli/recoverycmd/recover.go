@@ -1,6 +1,7 @@
 package recoverycmd
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -23,8 +24,8 @@ members moved at once that they cannot find each other. No data is lost, and no 
 Run it on each node with the same list, then start the nodes. A single member can move without it.
 
 With --peers, start a new cluster from one node of a cluster that lost its majority FOR GOOD.
-Writes that only the lost nodes had acknowledged are lost. Never do this while a majority could
-still come back: there would be two clusters.
+Writes that only the lost nodes had acknowledged are lost. The command refuses while a member
+runs, and asks whether the others are lost.
 
 Stop every remaining node. Choose the one whose last log entry has the highest term and, among
 equals, the highest index; ` + "`tidemark check`" + ` prints both. Write the members of the new
@@ -56,26 +57,14 @@ func recoverCommand(a *kit.App) *cobra.Command {
 				return exit.Usagef("--standby excludes --peers and --address")
 			case standby:
 				return promote.run(cmd.Context(), a, dataDir)
-			case promote.dryRun || promote.yes:
-				return exit.Usagef("--dry-run and --yes need --standby")
+			case promote.dryRun:
+				return exit.Usagef("--dry-run needs --standby")
+			case promote.yes && peersFile == "":
+				return exit.Usagef("--yes needs --standby or --peers")
 			case len(addresses) > 0:
 				return relocate(a, dataDir, addresses)
 			}
-			peers, err := readPeers(peersFile)
-			if err != nil {
-				return err
-			}
-			logger, err := a.Logger()
-			if err != nil {
-				return err
-			}
-			report, err := server.Recover(dataDir, peers, logger)
-			if err != nil {
-				return err
-			}
-			fmt.Fprintf(a.Out, "recovered node %s at log index %d; start it as usual\n", report.NodeID, report.Index)
-			printInherited(a, report.Archived)
-			return nil
+			return recoverPeers(cmd.Context(), a, dataDir, peersFile, promote.yes)
 		},
 	}
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "`directory` of the stopped node")
@@ -83,8 +72,42 @@ func recoverCommand(a *kit.App) *cobra.Command {
 	cmd.Flags().StringSliceVar(&addresses, "address", nil, "new Raft addresses of members, `NODE-ID=HOST:PORT`,…")
 	cmd.Flags().BoolVar(&standby, "standby", false, "promote this standby to a cluster of one")
 	cmd.Flags().BoolVar(&promote.dryRun, "dry-run", false, "with --standby, only say who answers and what may be lost")
-	cmd.Flags().BoolVar(&promote.yes, "yes", false, "with --standby, do not ask for confirmation")
+	cmd.Flags().BoolVar(&promote.yes, "yes", false, "with --standby or --peers, do not ask for confirmation")
 	return cmd
+}
+
+func recoverPeers(ctx context.Context, a *kit.App, dataDir, peersFile string, yes bool) error {
+	peers, err := readPeers(peersFile)
+	if err != nil {
+		return err
+	}
+	logger, err := a.Logger()
+	if err != nil {
+		return err
+	}
+	report, err := server.Recover(ctx, dataDir, peers, logger, func(others []raftnode.Probed) error {
+		for _, m := range others {
+			state := "accepts connections, as a proxy or a frozen node does"
+			if m.Err != nil {
+				state = fmt.Sprint("does not answer: ", m.Err)
+			}
+			fmt.Fprintln(a.Out, kit.Printable(fmt.Sprintf("%s at %s %s", m.ID, m.Address, state)))
+		}
+		if yes {
+			return nil
+		}
+		const question = "A node that is only cut off is silent too. Are these members down, and will they stay down?"
+		if err := a.Confirm(question); err != nil {
+			return fmt.Errorf("%w. In a script, add --yes", err)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(a.Out, "recovered node %s at log index %d; start it as usual\n", report.NodeID, report.Index)
+	printInherited(a, report.Archived)
+	return nil
 }
 
 func relocate(a *kit.App, dataDir string, items []string) error {

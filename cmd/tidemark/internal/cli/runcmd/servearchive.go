@@ -15,7 +15,9 @@ func registerArchive(flags *pflag.FlagSet, o *server.Archive) {
 	flags.StringVar(&o.Location, "archive", "",
 		"`location` for old messages: s3://BUCKET/PREFIX, or file:///PATH if all nodes see the same directory there")
 	flags.DurationVar(&o.Grace, "archive-grace", o.Grace,
-		"how long the archive keeps an object that only backups need, at least 1s; older backups may lose messages")
+		"how long the archive keeps an object that only backups need, at least 1s; "+
+			"unless it is given, it grows to the longest --keep-for of the backups")
+	o.GraceGiven = &flags.Lookup("archive-grace").Changed
 	flags.Var((*kit.ByteSize)(&o.Cache), "archive-cache", "memory for archived messages that were read; 0 for no cache")
 	// The help is the same on every machine.
 	flags.Lookup("archive-cache").DefValue = "64MiB, at most 1/64 of the memory"
