@@ -20,7 +20,11 @@ import (
 // Restore makes this node one of the first members of a new cluster, which are cfg.InitialCluster.
 // Its state machine must hold the restored state, and cfg.Directory must come from ClaimForRestore.
 // The members form the cluster once Open was called on all of them.
-func Restore(cfg Config) error {
+func Restore(cfg Config) error { return RestoreAmended(cfg, cfg.Machine.Applied().Index, "") }
+
+// RestoreAmended is Restore for a state that is the backup's up to a log index, and was changed after that. The first
+// members must have the same amendment, which is a text that identifies those changes.
+func RestoreAmended(cfg Config, index uint64, amendment string) error {
 	cfg.RaftAdvertise = cfg.InitialCluster[cfg.NodeID]
 	if cfg.RaftListen == "" {
 		cfg.RaftListen = "none"
@@ -41,9 +45,11 @@ func Restore(cfg Config) error {
 		return err
 	}
 	// The members distinguish clusters that have no id.
-	restored := fmt.Sprintf("%v (%s), term %d",
-		a.Position(), membership.Format(membership.FirstMembers(parents)), a.Term)
-	a.Parent, a.History = a.Position(), tidemark.History{}
+	a.Parent, a.History = tidemark.Position{History: a.History, Index: index}, tidemark.History{}
+	restored := fmt.Sprintf("%v (%s), term %d", a.Parent, membership.Format(membership.FirstMembers(parents)), a.Term)
+	if amendment != "" {
+		restored += ", " + amendment
+	}
 	a.Membership = raft.EncodeConfiguration(membership.Configuration(members))
 	a.MembershipIndex, a.InstalledIndex = a.Index, a.Index
 	if err := cfg.Machine.SetMembership(a); err != nil {

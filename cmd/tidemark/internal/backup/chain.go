@@ -16,6 +16,9 @@ type Until struct {
 	// Time, if not 0, is the server time of the state to restore. The state includes everything
 	// before the first log entry with a later time.
 	Time tidemark.Time
+	// UndoRemovals restores exactly that state. Otherwise a restore repeats the redactions, erasures and revocations
+	// that the files have after it.
+	UndoRemovals bool
 }
 
 // before reports whether u is before the end of a backup.
@@ -81,6 +84,19 @@ func Chain(files []File, until Until) ([]File, error) {
 		chain = append(chain, *next)
 	}
 	return chain, nil
+}
+
+// Following returns the file that tells most about what came after a log index: the increment that continues from it
+// and reaches farthest, or else the next full backup. It returns nil if there is neither.
+func Following(files []File, from uint64) (next *File) {
+	for i := range files {
+		switch f := &files[i]; {
+		case f.To <= from || (!f.Full && f.After > from):
+		case next == nil, next.Full && (!f.Full || f.To < next.To), !f.Full && f.To > next.To:
+			next = f
+		}
+	}
+	return next
 }
 
 // farthest returns the increment that continues from an index and reaches farthest, or nil.

@@ -34,6 +34,8 @@ type Restored struct {
 	// ArchiveIndex names the objects of that. ArchiveGrace is the former cluster's, or 0 if it is not known.
 	ArchiveIndex archive.Index
 	ArchiveGrace time.Duration
+	// Repeated are the removals after Parent that the state has.
+	Repeated Repeated
 }
 
 // Restore writes the state of backups into the empty data directory cfg.DataDir. It makes the node
@@ -52,15 +54,15 @@ func Restore(cfg Config, files []backup.File, until backup.Until, logger *slog.L
 		return r, err
 	}
 	defer func() { err = errors.Join(err, directory.Close()) }()
-	if err := r.restoreFiles(directory, cfg, until, logger); err != nil {
+	if err := r.restoreFiles(directory, cfg, files, until, logger); err != nil {
 		return r, errors.Join(err, directory.AbandonRestore())
 	}
 	return r, directory.FinishRestore()
 }
 
-// restoreFiles restores r.Files into the directory.
+// restoreFiles restores r.Files into the directory, and repeats the later removals that any of the files have.
 func (r *Restored) restoreFiles(
-	directory *raftnode.Directory, cfg Config, until backup.Until, logger *slog.Logger,
+	directory *raftnode.Directory, cfg Config, files []backup.File, until backup.Until, logger *slog.Logger,
 ) (err error) {
 	s := &server{cfg: cfg, logger: logger, base: logger}
 	p := &node.Parts{Directory: directory}
@@ -71,15 +73,23 @@ func (r *Restored) restoreFiles(
 		return err
 	}
 	defer func() { err = errors.Join(err, p.Store.Close()) }()
-	p.Machine = fsm.New(p.Store, fsm.Options{Logger: logger, Fatal: func(err error) { panic(applyFailure{err}) }})
+	p.Machine = offlineMachine(p.Store, logger)
+	var reader backupReader
+	defer reader.close()
 	for _, file := range r.Files {
 		logger.Info("restoring", "file", file.Name, "up_to_index", file.To)
-		if err := restoreFile(p.Machine, &file, until); err != nil {
+		if err := reader.restore(p.Machine, &file, until); err != nil {
 			return fmt.Errorf("restore %s: %w", file.Name, backup.AsDamaged(err))
 		}
 	}
 	a := p.Machine.Applied()
 	r.Parent, r.Time, r.ArchiveGrace = a.Position(), a.Time, a.ArchiveGrace
+	if until != (backup.Until{}) && !until.UndoRemovals {
+		later := laterState{restored: p, reader: &reader, options: options, logger: logger}
+		if r.Repeated, err = later.repeatRemovals(files, r.Files[len(r.Files)-1].To); err != nil {
+			return fmt.Errorf("repeat the removals after %v, which --undo-removals leaves out: %w", until, err)
+		}
+	}
 	if r.Archived, err = archivedIn(p.Store); err != nil {
 		return err
 	}
@@ -95,19 +105,44 @@ func (r *Restored) restoreFiles(
 			r.Aging = append(r.Aging, p.Prefix)
 		}
 	}
-	return raftnode.Restore(node.New(s.nodeConfig()).RaftConfig(p))
+	return raftnode.RestoreAmended(node.New(s.nodeConfig()).RaftConfig(p), r.Parent.Index, r.Repeated.amendment)
 }
 
-func restoreFile(machine *fsm.Machine, file *backup.File, until backup.Until) error {
+// backupReader applies backups. It keeps the last one open, because a pipe cannot be opened again to read on.
+type backupReader struct {
+	name    string
+	content io.Closer
+	entries *increment.Reader
+	// beyond is the entry of that backup at which a replay has stopped, or nil.
+	beyond *raftlog.Entry
+	// applied, if it is not nil, is called with each entry and its results.
+	applied func(data []byte, results []any) error
+}
+
+func (b *backupReader) close() {
+	if b.content != nil {
+		b.content.Close()
+	}
+	b.content, b.beyond = nil, nil
+}
+
+// restore applies a backup up to until.
+func (b *backupReader) restore(machine *fsm.Machine, file *backup.File, until backup.Until) error {
+	if b.beyond != nil && b.name == file.Name {
+		return b.replay(machine, until)
+	}
+	b.close()
 	content, err := file.Content()
 	if err != nil {
 		return err
 	}
-	defer content.Close()
-	if file.Full {
+	if b.name, b.content = file.Name, content; file.Full {
 		return install(machine, content)
 	}
-	return replay(machine, content, until)
+	if b.entries, err = increment.NewReader(content); err != nil {
+		return err
+	}
+	return b.replay(machine, until)
 }
 
 // install replaces the state with a full backup.
@@ -128,11 +163,12 @@ func install(machine *fsm.Machine, file io.Reader) error {
 // applyFailure is the panic of a state machine that cannot apply an entry.
 type applyFailure struct{ err error }
 
-// replayBytes is how much of an increment is applied in one batch.
-const replayBytes = 4 << 20
+func offlineMachine(store *pebblestore.Store, logger *slog.Logger) *fsm.Machine {
+	return fsm.New(store, fsm.Options{Logger: logger, Fatal: func(err error) { panic(applyFailure{err}) }})
+}
 
-// replay applies the entries of an increment, up to until.
-func replay(machine *fsm.Machine, file io.Reader, until backup.Until) (err error) {
+// apply is ApplyBatch of an offlineMachine, with an error in place of the panic.
+func apply(machine *fsm.Machine, entries []raftlog.Entry) (results [][]any, err error) {
 	defer func() {
 		if fault := recover(); fault != nil {
 			failure, ok := fault.(applyFailure)
@@ -142,43 +178,52 @@ func replay(machine *fsm.Machine, file io.Reader, until backup.Until) (err error
 			err = failure.err
 		}
 	}()
-	reader, err := increment.NewReader(file)
-	if err != nil {
-		return err
-	}
+	return machine.ApplyBatch(entries), nil
+}
+
+// replayBytes is how much of an increment is applied in one batch.
+const replayBytes = 4 << 20
+
+// replay applies the entries of the open increment, up to until or to the first one that cannot be read.
+func (b *backupReader) replay(machine *fsm.Machine, until backup.Until) error {
 	applied := machine.Applied().Index
-	var entries []raftlog.Entry
-	for bytes := 0; ; {
-		entry, err := nextWanted(reader, until, applied)
-		if err == io.EOF {
-			machine.ApplyBatch(entries)
-			return nil
+	for {
+		var entries []raftlog.Entry
+		var unread error
+		for bytes := 0; unread == nil && bytes < replayBytes; {
+			var entry raftlog.Entry
+			if entry, unread = b.nextWanted(until, applied); unread == nil {
+				entries, bytes = append(entries, entry), bytes+len(entry.Data)
+			}
 		}
-		if err != nil {
+		results, err := apply(machine, entries)
+		for i := 0; err == nil && b.applied != nil && i < len(results); i++ {
+			err = b.applied(entries[i].Data, results[i])
+		}
+		switch {
+		case err != nil || unread == io.EOF:
 			return err
-		}
-		if entries, bytes = append(entries, entry), bytes+len(entry.Data); bytes >= replayBytes {
-			machine.ApplyBatch(entries)
-			entries, bytes = entries[:0], 0
+		case unread != nil:
+			return unread
 		}
 	}
 }
 
 // nextWanted returns the next entry, or io.EOF at the end of the increment and before the first
 // entry beyond until. An entry that is already applied is never beyond it.
-func nextWanted(reader *increment.Reader, until backup.Until, applied uint64) (raftlog.Entry, error) {
-	e, err := reader.Next()
-	switch {
-	case err != nil || e.Index <= applied:
+func (b *backupReader) nextWanted(until backup.Until, applied uint64) (e raftlog.Entry, err error) {
+	if b.beyond != nil {
+		e, b.beyond = *b.beyond, nil
+	} else if e, err = b.entries.Next(); err != nil || e.Index <= applied {
 		return e, err
-	case until.Index > 0 && e.Index > until.Index:
-		return e, io.EOF
-	case until.Time == 0 || e.Kind != raftlog.EntryCommands:
-		return e, nil
 	}
-	at, err := fsm.TimeOf(e.Data)
-	if err == nil && at > until.Time {
-		err = io.EOF
+	var at tidemark.Time
+	if until.Time != 0 && e.Kind == raftlog.EntryCommands {
+		at, err = fsm.TimeOf(e.Data)
+	}
+	if err == nil && ((until.Index > 0 && e.Index > until.Index) || (at != 0 && at > until.Time)) {
+		held := e
+		b.beyond, err = &held, io.EOF
 	}
 	return e, err
 }

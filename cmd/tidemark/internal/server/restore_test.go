@@ -255,6 +255,7 @@ func TestRestoreToAnyMoment(t *testing.T) {
 			until = backup.Until{Time: first.Time + tidemark.Time(s.rng.Int64N(int64(s.machine.Applied().Time-first.Time)))}
 			want = s.asOf(until.Time)
 		}
+		until.UndoRemovals = trial > 0
 		for s.states[want] == [32]byte{} {
 			want-- // an index that Raft has kept for itself
 		}

@@ -17,32 +17,38 @@ import (
 	"tidemark/rpc/tidemarkv1"
 )
 
-func restoreCommand(a *kit.App) *cobra.Command {
-	cfg := server.DefaultConfig()
-	var members []string
-	var toIndex uint64
-	var toTime string
-	var s3 bucket.Options
-	cmd := &cobra.Command{
-		Use:   "restore FILE…",
-		Short: "Restore a backup as a new cluster",
-		Long: `Restore all data of a backup as a new cluster. Its machines, node names and addresses may be
+const restoreHelp = `Restore all data of a backup as a new cluster. Its machines, node names and addresses may be
 new. Run the command on EACH machine that is to be a first member, with the same files, the
 same --initial-cluster, and the --node-id of that machine. Then start the nodes as usual. They
 form the cluster when all of them are up and hold the same state.
 
 Name all files that you have, in any order. The command uses the newest full backup that fits,
-and the increments after it. --to-index and --to-time restore an earlier state. A file may be
-compressed with gzip, a pipe, or - for standard input, so decrypted backups need not touch a disk.
-It may also be s3://bucket/name or file:///path. Such a location that ends with a slash, or has a *,
-stands for all backups that match.
+and the increments after it. A file may be compressed with gzip, a pipe, or - for standard input, so
+decrypted backups need not touch a disk. It may also be s3://bucket/name or file:///path. Such a
+location that ends with a slash, or has a *, stands for all backups that match.
 
-Flags that "tidemark serve" also has can be set in the environment and in the --config file too.`,
+--to-index and --to-time restore an earlier state. The command then also reads the later files, and
+repeats their redactions, erasures of users and revocations of credentials. That needs disk space
+for a second copy of the data. --undo-removals restores the exact state instead.
+
+Flags that "tidemark serve" also has can be set in the environment and in the --config file too.`
+
+func restoreCommand(a *kit.App) *cobra.Command {
+	cfg := server.DefaultConfig()
+	var members []string
+	var toIndex uint64
+	var toTime string
+	var undoRemovals bool
+	var s3 bucket.Options
+	cmd := &cobra.Command{
+		Use:   "restore FILE…",
+		Short: "Restore a backup as a new cluster",
+		Long:  restoreHelp,
 		Example: `  tidemark restore /backups/*.tmb --to-time 2026-01-05T03:12:00Z --data-dir /var/lib/tidemark/data \
       --node-id n1 --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			until := backup.Until{Index: toIndex}
+			until := backup.Until{Index: toIndex, UndoRemovals: undoRemovals}
 			at, err := kit.ParseTime("--to-time", toTime)
 			if err != nil {
 				return err
@@ -51,6 +57,9 @@ Flags that "tidemark serve" also has can be set in the environment and in the --
 				if until.Time, err = tidemark.TimeOf("--to-time", at); err != nil {
 					return err
 				}
+			}
+			if undoRemovals && toIndex == 0 && toTime == "" {
+				return exit.Usagef("--undo-removals needs --to-index or --to-time")
 			}
 			if cfg.InitialCluster, err = server.ParseMembers("--initial-cluster", members); err != nil {
 				return err
@@ -70,6 +79,8 @@ Flags that "tidemark serve" also has can be set in the environment and in the --
 		"format of the Raft log, wal or boltdb; fixed from then on")
 	flags.Uint64Var(&toIndex, "to-index", 0, "restore the state after this log `index`")
 	flags.StringVar(&toTime, "to-time", "", "restore the state at this server time, in `RFC3339`")
+	flags.BoolVar(&undoRemovals, "undo-removals", false,
+		"bring back the text, users and credentials that were removed after --to-index or --to-time")
 	flags.StringVar(&cfg.Archive.Location, "archive", "",
 		"`location` of the former cluster's archive, to check that it has all objects of the backup")
 	kit.S3Flags(flags, &s3)
@@ -105,6 +116,16 @@ func restoreWithProgress(
 		return server.Restored{}, err
 	}
 	return server.Restore(cfg, files, until, logger)
+}
+
+func printRepeated(a *kit.App, r server.Repeated) {
+	if r.Redactions+r.Erasures+r.Revocations > 0 {
+		fmt.Fprintf(a.Err, "Repeated from the later backups: %d redactions, %d erasures of users and %d revocations. "+
+			"To bring those back, restore with --undo-removals.\n", r.Redactions, r.Erasures, r.Revocations)
+	}
+	for _, undone := range r.Undone {
+		a.Warnf("%s", undone)
+	}
 }
 
 func runRestore(
@@ -152,6 +173,7 @@ func runRestore(
 		fmt.Fprintf(a.Err, agingWarning, restored.Aging)
 	}
 	printInherited(a, restored.Archived)
+	printRepeated(a, restored.Repeated)
 	return a.PrintOne(document, func(t *kit.Table) {
 		t.Row(fmt.Sprintf("%s holds the state of %s, %s.",
 			cfg.NodeID, kit.PositionText(parent), exactTime(document.Time)))
