@@ -132,7 +132,7 @@ func recordPromotion(cfg *Config, dir *Directory, logs Logs, epoch uint32) error
 // probeTimeout lets TCP repeat its first packet twice.
 const probeTimeout = 5 * time.Second
 
-// probe sorts the members by whether their Raft port accepts a connection. A node therefore also counts if it is frozen.
+// probe sorts the members by whether their Raft port accepts a connection. A frozen node therefore counts too.
 func (p *Promotion) probe(ctx context.Context, cfg *Config, members []Peer) {
 	p.Causes = map[string]error{}
 	for _, m := range probeAll(ctx, cfg, members, func(net.Conn) bool { return false }) {

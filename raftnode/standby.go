@@ -58,7 +58,8 @@ func (n *Node) openStandby() (err error) {
 func (n *Node) watchContact() {
 	contact, _, _ := standby.ReadMark(n.dir.Path()) // Open has just read it, and a failure costs only a write
 	here := standby.ContactOf(n.dir)
-	standby.WatchContact(n.ctx, contact.Home != here.Home || contact.Born != here.Born, n.raft.LastContact, n.recordContact)
+	moved := contact.Home != here.Home || contact.Born != here.Born
+	standby.WatchContact(n.ctx, moved, n.raft.LastContact, n.recordContact)
 }
 
 // recordContact leaves a promotion what it needs to say how much may be lost.

@@ -143,7 +143,8 @@ type Recovered struct {
 // consists of the peers. It refuses while a member runs. If the cluster has other members, it calls approve with them.
 // If that returns an error, it returns that and changes nothing.
 func Recover(
-	ctx context.Context, dataDir string, peers []raftnode.Peer, logger *slog.Logger, approve func([]raftnode.Probed) error,
+	ctx context.Context, dataDir string, peers []raftnode.Peer, logger *slog.Logger,
+	approve func([]raftnode.Probed) error,
 ) (Recovered, error) {
 	return recoverWith(dataDir, logger, func(cfg raftnode.Config, asks bool) ([]raftnode.Peer, error) {
 		if !slices.ContainsFunc(peers, func(p raftnode.Peer) bool { return p.ID == cfg.NodeID }) {

@@ -284,7 +284,7 @@ func (l *laterState) repeat(command []byte, sum io.Writer) (result any, err erro
 	fmt.Fprintf(sum, "%x\n", command)
 	results, err := apply(l.restored.Machine, []raftlog.Entry{{
 		Index: l.restored.Machine.Applied().Index + 1, Term: l.parent.Term, Kind: raftlog.EntryCommands,
-		Data: fsm.EncodeEntry(l.parent.Time.Go(), [][]byte{command}),
+		Data: fsm.AppendEntry(nil, l.parent.Time.Go(), [][]byte{command}),
 	}})
 	if err != nil {
 		return nil, err

@@ -75,17 +75,18 @@ the certificate keeps. Its holder can neither join the cluster nor sign in to it
 
 // issueForHostsCommand is issueCommand for a node or a server, as kind says.
 func issueForHostsCommand(
-	a *kit.App, dir *string, kind string, issue func(*pki.Authority, string, []string, time.Duration) (pki.Files, error),
+	a *kit.App, dir *string, kind string,
+	issue func(*pki.Authority, string, []string, time.Duration) (pki.Files, error),
 ) *cobra.Command {
 	var hosts, dropped []string
 	cmd := issueCommand(a, dir, func(ca *pki.Authority, name string, lifetime time.Duration) (pki.Files, error) {
 		others := ca.OtherHosts(kind+"-"+name, hosts)
 		if absent := pki.WithoutHosts(dropped, others); len(absent) > 0 {
-			return pki.Files{}, exit.Usagef("--drop-host has %q, which the certificate lacks or --host names", absent[0])
+			return pki.Files{}, exit.Usagef("--drop-host %s is not in the certificate, or is a --host", absent[0])
 		}
 		all := append(hosts, pki.WithoutHosts(others, dropped)...)
 		if len(all) == 0 {
-			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which callers reach the %s", kind)
+			return pki.Files{}, exit.Usagef("--host must be given: a name or address by which callers reach it")
 		}
 		return issue(ca, name, all, lifetime)
 	})

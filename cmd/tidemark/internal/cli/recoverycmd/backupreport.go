@@ -41,7 +41,8 @@ type backupReporter struct {
 func (r *backupReporter) report(
 	ctx context.Context, request *tidemarkv1.ReportBackupRequest,
 ) (*timestamppb.Timestamp, error) {
-	return reportBackup(metadata.AppendToOutgoingContext(ctx, wire.BackupKeepForKey, r.keepFor.String()), r.app, request)
+	ctx = metadata.AppendToOutgoingContext(ctx, wire.BackupKeepForKey, r.keepFor.String())
+	return reportBackup(ctx, r.app, request)
 }
 
 func (r *backupReporter) request(event tidemarkv1.BackupEvent) *tidemarkv1.ReportBackupRequest {
