@@ -43,7 +43,9 @@ test("a conversation", async () => {
   const sent = await client.append(draft);
   assert.ok((await client.append({ ...draft, messageId: sent.messageId })).duplicate);
   const stored = await client.get(timeline, sent.messageId);
-  assert.deepEqual([sent.inboxes, stored.attributes, stored.clientTime], [1, attributes, draft.clientTime]);
+  const { "tidemark.salt": salt, ...own } = stored.attributes;
+  assert.equal(salt.length, 22);
+  assert.deepEqual([sent.inboxes, own, stored.clientTime], [1, attributes, draft.clientTime]);
   assert.equal((await client.ack({ timeline, reader: user, read: 1 }, { ifHistoryOf: sent.position })).readSeqId, 1n);
   assert.equal((await client.edit({ timeline, seqId: 2, payload: "hi", expectedRevision: 0 })).revision, 1n);
   const [cursor] = await take(client.conversations(user));

@@ -43,6 +43,7 @@ def test_a_conversation(client, name):
     sent = client.append(name, "hello", sender="alice", **options)
     assert client.append(name, "hello", sender="alice", message_id=sent.message_id, **options).duplicate
     stored = client.get(name, sent.message_id)
+    assert len(stored.attributes.pop("tidemark.salt")) == 22
     assert (sent.inboxes, stored.attributes) == (1, options["attributes"])
     assert stored.server_time.ToDatetime(UTC) == sent.server_time
     assert client.ack(name, bob, read=1, if_history_of=sent.position).read_seq_id == 1
