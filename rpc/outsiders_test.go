@@ -207,7 +207,7 @@ func TestNoRefusalOrRetryOfAMemberTakesRoom(t *testing.T) {
 		join("WRITER")
 		c.ask(member, callRule{method: "Append", request: post + `"own"}`})
 		c.ask(member, callRule{method: "Revise", request: revise + `"recall", "seq_id": 2}`})
-		want(member, "Append", post+`"own", "type": "other"}`, "MESSAGE_ID_CONFLICT")
+		want(member, "Append", post+`"own", "client_time": "2020-01-01T00:00:00Z"}`, "MESSAGE_ID_CONFLICT")
 		want(member, "Append", post+`"new", "expected_last_seq_id": 1}`, "SEQUENCE_CONFLICT")
 		want(member, "Append", post+`"new", "expected_last_seq_id": 9}`, "SEQUENCE_CONFLICT")
 		want(member, "Append", post+`"new", "expires_at": "1999-01-01T00:00:00Z"}`, "REDACTED")
