@@ -31,6 +31,17 @@ type Options struct {
 	NeedsTime bool
 	// OneTimeline accepts a file without a column of timelines: the prefix of the stage is the id.
 	OneTimeline bool
+
+	// hasRoles reports that some table had a column of roles.
+	hasRoles bool
+}
+
+// CheckUsed returns an error if an option had no effect on the files that were read.
+func (o *Options) CheckUsed() error {
+	if len(o.Roles) > 0 && !o.hasRoles {
+		return errors.New("--role-map needs a table of members with a column of roles; give --map role=COLUMN")
+	}
+	return nil
 }
 
 // Quotings has the ways in which a file protects separators and line ends within its fields.

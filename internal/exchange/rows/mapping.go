@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -24,6 +23,8 @@ type mapping struct {
 	columns map[string][]int
 	// attributes are the names of the fields that are attributes, in order.
 	attributes []string
+	// doubtful has the columns that no field takes, although their names say that they mark deleted rows.
+	doubtful []int
 	// titled has the timelines whose title is staged.
 	titled map[tidemark.TimelineID]bool
 }
@@ -37,15 +38,22 @@ func newMapping(header []string, o *Options) (*mapping, error) {
 	if m.has("participant") && m.has("body") && o.Map["participant"] == "" {
 		delete(columns, "participant")
 	}
-	maps.DeleteFunc(columns, func(name string, _ []int) bool {
-		ofMembers := name == "participant" || name == "role"
-		return name != "timeline" && name != "title" && name != "participant" && ofMembers != m.has("participant")
-	})
 	for _, name := range slices.Sorted(maps.Keys(columns)) {
-		if strings.HasPrefix(name, attributePrefix) {
+		switch {
+		case m.takes(name) && strings.HasPrefix(name, attributePrefix):
 			m.attributes = append(m.attributes, name)
+		case m.takes(name):
+		case o.Map[name] == "":
+			delete(columns, name)
+		case m.has("participant"):
+			return nil, fmt.Errorf("a table of members has no field %s; take it out of --map", name)
+		default:
+			return nil, fmt.Errorf("a table of messages has no field %s; take it out of --map, "+
+				"or for a table of members give --map participant=COLUMN", name)
 		}
 	}
+	o.hasRoles = o.hasRoles || m.has("role")
+	m.doubtful = m.possibleMarks()
 	missing := func(name, otherwise string) error {
 		return fmt.Errorf("no column of %s is the %s; give --map %[2]s=COLUMN%s", listed(header), name, otherwise)
 	}
@@ -60,6 +68,12 @@ func newMapping(header []string, o *Options) (*mapping, error) {
 		return nil, missing("time", "")
 	}
 	return m, m.overlooks("timeline")
+}
+
+// takes reports whether a field belongs to this kind of table.
+func (m *mapping) takes(name string) bool {
+	ofBoth := name == "timeline" || name == "title" || name == "deleted"
+	return ofBoth || (name == "participant" || name == "role") == m.has("participant")
 }
 
 // overlooks returns an error if the sender or the timeline has no column, and one that is left out may be it.
@@ -129,11 +143,19 @@ func (m *mapping) body(stage *staging.Stage, fields []field, escapes bool) []byt
 var errEncoding = errors.New(`is not UTF-8; save the file as "CSV UTF-8", or convert it with iconv`)
 
 // add stages a row. escapes says whether \N may be an escape.
-func (m *mapping) add(stage *staging.Stage, at staging.Place, fields []field, escapes bool) (err error) {
-	e := staging.Entry{Place: at, InPrefix: !m.has("timeline")}
+func (m *mapping) add(stage *staging.Stage, at staging.Place, fields []field, escapes bool) error {
+	e := staging.Entry{Place: at, InPrefix: !m.has("timeline"), IsRow: true}
 	e.Timeline = tidemark.TimelineID(m.value("timeline", fields))
 	if err := m.check(stage, fields); err != nil {
 		return stage.Reject(at, err)
+	}
+	deleted, err := m.deleted(fields)
+	if err != nil {
+		return stage.Reject(at, err)
+	}
+	if m.has("participant") && deleted {
+		stage.LeftOut.Add("members who have left", 1)
+		return nil
 	}
 	if m.has("participant") {
 		err = m.member(&e, fields)
@@ -147,7 +169,7 @@ func (m *mapping) add(stage *staging.Stage, at staging.Place, fields []field, es
 	if err := m.addTitle(stage, &e, m.value("title", fields)); err != nil {
 		return err
 	}
-	if isSet(m.value("deleted", fields)) {
+	if deleted {
 		e.Kind = staging.Deletion
 		stage.LeftOut.Add("deleted messages", 1)
 		return stage.Add(e)
@@ -185,13 +207,6 @@ func (m *mapping) addTitle(stage *staging.Stage, row *staging.Entry, title strin
 		Place: row.Place, Kind: staging.Settings, InPrefix: row.InPrefix, Name: title,
 		Draft: tidemark.Draft{Timeline: row.Timeline, Attributes: attributes},
 	})
-}
-
-// deletionMark matches a true flag, a number above 0, and a date after 1970. Databases have many ways to say "never".
-var deletionMark = regexp.MustCompile(`(?i)^(t|true|y|yes|deleted|[1-9][\d.]*)$|\b(19[89]|2\d\d)\d\b`)
-
-func isSet(value string) bool {
-	return value != "" && deletionMark.MatchString(strings.TrimSpace(value))
 }
 
 func renameMentions(users staging.Users, e *staging.Entry) {

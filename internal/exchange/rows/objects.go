@@ -61,9 +61,15 @@ func (r *objectReader) add(at staging.Place, value []byte) error {
 	for name, column := range r.options.Map {
 		if _, err := givenColumns(slices.Collect(maps.Keys(cells)), column); err == nil {
 			r.seen[name] = true
-		} else {
-			cells[column] = ""
+			continue
 		}
+		for inner := range cells {
+			if strings.HasPrefix(inner, column+".") {
+				return r.stage.Reject(at, fmt.Errorf("%s is an object; give one of its members, "+
+					"as in --map %s=%[1]s.NAME", column, name))
+			}
+		}
+		cells[column] = ""
 	}
 	header := slices.Sorted(maps.Keys(cells))
 	if r.mapping == nil || !slices.Equal(header, r.mapping.header) {

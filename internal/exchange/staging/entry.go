@@ -52,6 +52,8 @@ type Entry struct {
 	tidemark.Draft
 	// InPrefix says that the timeline is empty on purpose: the prefix is all of its id.
 	InPrefix bool
+	// IsRow says that the input may list its messages from new to old. Only Add reads it.
+	IsRow bool
 	// Time is when the message was sent, or NoTime. Sort replaces NoTime and sets Undated.
 	Time    tidemark.Time
 	Undated bool

@@ -56,7 +56,7 @@ func (s *Stage) addMessage(at Place, r *exchange.Record, numbering *exchange.Num
 	if err != nil {
 		return err
 	}
-	return s.Add(Entry{Place: at, Kind: Message, Draft: draft, Time: sent, Tagging: tagging})
+	return s.Add(Entry{Place: at, Kind: Message, Draft: draft, Time: sent, Tagging: tagging, IsRow: true})
 }
 
 func (s *Stage) addParticipants(at Place, r *exchange.Record) error {

@@ -15,6 +15,10 @@ import (
 // times to messages without one, and by time. It may reject more lines.
 func (s *Stage) Sort() error {
 	dating := s.options.ByTime && s.undated
+	if s.namedIDs {
+		s.Remarks.Add("timelines listed from new to old, whose equal times are ordered from the last line to the first",
+			s.directions.reversedTies())
+	}
 	unique := deduplicator{stage: s, dating: dating}
 	if err := s.pass(unique.visit, unique.endTimeline); err != nil {
 		return err
@@ -63,7 +67,11 @@ func (s *Stage) keyInOrder(e *Entry, byTime bool) []byte {
 		number, _ := numberOf(e.ID)
 		key = binary.BigEndian.AppendUint64(key, number)
 	}
-	s.key = binary.BigEndian.AppendUint64(key, e.ordinal)
+	ordinal := e.ordinal
+	if e.Kind == Message && s.directions.newestFirst(listing{e.file, e.Timeline}) {
+		ordinal = ^ordinal
+	}
+	s.key = binary.BigEndian.AppendUint64(key, ordinal)
 	return s.key
 }
 

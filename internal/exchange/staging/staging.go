@@ -1,5 +1,5 @@
 // Package staging collects a history from files, checks all of it, and puts it in order before anything is imported.
-// Its memory does not grow with the number of messages, timelines or participants.
+// Its memory does not grow with the number of messages or participants.
 //
 // Packages rows and chats read files into a Stage.
 package staging
@@ -80,6 +80,8 @@ type Stage struct {
 	// undated reports that some message has no time, and namedIDs that some id is no number.
 	undated, namedIDs bool
 	key, value        []byte
+	// directions is that of the rows with times.
+	directions directions
 	// finalIDs has the ids that have got a suffix, by ordinal.
 	finalIDs map[uint64]tidemark.MessageID
 	// ambiguous has the ids of bad lines that belong to another message too. No tag may go by them.
@@ -136,6 +138,9 @@ func (s *Stage) Add(e Entry) error {
 		_, numeric := numberOf(e.ID)
 		s.namedIDs = s.namedIDs || !numeric
 		s.undated = s.undated || e.Time == tidemark.NoTime
+		if s.options.ByTime && e.IsRow {
+			s.directions.note(&e)
+		}
 		if s.Sample == nil {
 			s.Sample = new(e)
 		}

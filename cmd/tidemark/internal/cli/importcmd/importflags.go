@@ -98,7 +98,8 @@ func (f *importFlags) check(flags *pflag.FlagSet, names []string) error {
 		{f.from != "csv" && len(f.pairs) == 0, "a file that is no table", []string{"role-map"}},
 		{f.from != "jsonl", "--from " + f.from, []string{"in-flight", "history"}},
 		{f.from != "csv", "--from " + f.from, []string{"columns", "quoting"}},
-		{f.fromChat(), "--from " + f.from, []string{"map"}},
+		{f.fromChat(), "--from " + f.from, []string{"map", "date-order"}},
+		{f.fromChat() && f.from != "telegram", "--from " + f.from, []string{"time-zone"}},
 		{f.staged() && !f.dryRun, "an import that sorts its lines", []string{"in-flight"}},
 	} {
 		if i := slices.IndexFunc(rule.without, flags.Changed); rule.holds && i >= 0 {

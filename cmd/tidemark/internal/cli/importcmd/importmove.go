@@ -115,6 +115,9 @@ func stageFiles(ctx context.Context, a *kit.App, names []string, f *importFlags)
 	}
 	bar.Close()
 	if err == nil {
+		err = f.table.CheckUsed()
+	}
+	if err == nil {
 		bar = a.Progress("sort", 0, nil)
 		err = stage.Sort()
 		bar.Close()
