@@ -25,7 +25,8 @@ func (c *Client) UpdateBlocks(
 	return positionOf(reply), nil
 }
 
-// ListBlocks returns all users that a user has blocked. Only that user may call it. Pass at most one consistency.
+// ListBlocks returns all users that a user has blocked. The caller is that user, or has the verb backup. Pass at most
+// one consistency.
 func (c *Client) ListBlocks(
 	ctx context.Context, user tidemark.Principal, consistency ...Consistency,
 ) (tidemark.Blocks, error) {

@@ -30,8 +30,11 @@ func TestOnlyTheUserListsItsBlocks(t *testing.T) {
 		if got := must(ann.ListBlocks(ctx, "ann"))(t); fmt.Sprint(got.Users) != "[bob zoe]" || got.Version != changed.Index {
 			t.Errorf("got %v, want the version %d", got, changed.Index)
 		}
-		for _, other := range []*client.Client{bob, backend, c.admin} {
+		for _, other := range []*client.Client{bob, backend} {
 			wantError(t, "a list", errorOf(other.ListBlocks(ctx, "ann")), tidemark.ErrPermissionDenied)
+		}
+		if got := must(c.admin.ListBlocks(ctx, "ann"))(t); fmt.Sprint(got.Users) != "[bob zoe]" {
+			t.Errorf("a caller with the verb backup gets %v", got)
 		}
 		own, foreign := must(ann.SyncDialogs(ctx, "ann", ""))(t), must(c.admin.SyncDialogs(ctx, "ann", ""))(t)
 		if own.BlocksVersion == nil || *own.BlocksVersion != changed.Index || foreign.BlocksVersion != nil {

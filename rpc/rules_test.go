@@ -141,7 +141,7 @@ var callRules = []callRule{
 	{"UpdateBlocks", `{"user": "ME", "unblock": ["eve"]}`, ""},
 	{"UpdateBlocks", `{"user": "bob", "unblock": ["eve"]}`, "append-as@settings/bob"},
 	{"ListBlocks", `{"user": "ME"}`, ""},
-	{"ListBlocks", `{"user": "bob"}`, "-"},
+	{"ListBlocks", `{"user": "bob"}`, "backup"},
 	{"FindUser", `{"user": "bob"}`, "admin"},
 	{"EraseUser", `{"user": "user:gone"}`, "erase-user@user:gone"},
 	{"GetUserErasure", `{"user": "user:gone"}`, "erase-user@user:gone"},

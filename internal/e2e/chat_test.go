@@ -23,18 +23,18 @@ func chatFile() string {
 	return filepath.Join("..", "..", "testdata", "irc-sample.jsonl.gz")
 }
 
-// A file of real chat is imported twice. The second time, every message is a duplicate and nothing
+// A file of real chat is appended twice. The second time, every message is a duplicate and nothing
 // is added. The export equals the input, message by message, and can itself be imported.
 func TestChat(t *testing.T) {
 	c := start(t, 3)
 	input := readLines(t, chatFile())
 
-	first := c.cli("", "import", chatFile())
+	first := c.cli("", "import", "--keep-times=false", chatFile())
 	t.Log(strings.TrimSpace(first))
 	wantSummary(t, first, len(input), 0)
 	heads := c.cli("", "timelines", "-o", "jsonl")
 
-	second := c.cli("", "import", chatFile())
+	second := c.cli("", "import", "--keep-times=false", chatFile())
 	t.Log(strings.TrimSpace(second))
 	wantSummary(t, second, len(input), len(input))
 	if again := c.cli("", "timelines", "-o", "jsonl"); again != heads {

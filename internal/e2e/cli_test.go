@@ -456,10 +456,10 @@ func TestImportOfHistory(t *testing.T) {
 		t.Errorf("the next message of a timeline that was trimmed to nothing: %s", seq)
 	}
 
-	// A plain import reports first that it does not keep SeqIDs, and then what it leaves out.
-	r := to.tryCLI(edited, "import", "-")
-	if r.status != 0 || !strings.HasPrefix(r.stderr, "tidemark: the lines have SeqIds, and the messages get new ones") ||
+	// An import that appends reports what it leaves out.
+	r := to.tryCLI(edited, "import", "--keep-times=false", "-")
+	if r.status != 0 ||
 		!strings.Contains(r.stdout, "2 revision entries left out; 1 redacted messages left out; 1 edited messages taken as they are now") {
-		t.Errorf("a plain import of an export: %+v", r)
+		t.Errorf("an export that is appended: %+v", r)
 	}
 }

@@ -179,9 +179,15 @@ func TestAnOldSiteStopsAfterEveryAdviceWasFollowed(t *testing.T) {
 	if text := string(must.Get(os.ReadFile(lost))); strings.Count(text, "\n") != 3 || strings.Count(text, "stranded") != 2 {
 		t.Errorf("the old site's own writes are\n%s", text)
 	}
+	if !strings.Contains(s.cli("", "export"), `"old 4"`) {
+		t.Error("the new site has lost the message that only the old site has recalled")
+	}
 	s.cli("", "import", lost)
 	all := s.cli("", "export")
-	for _, want := range []string{`"old 4"`, "at the new site", "stranded in an old timeline", "stranded in a new timeline"} {
+	if strings.Contains(all, `"old 4"`) {
+		t.Error("the import has not repeated the recall")
+	}
+	for _, want := range []string{`"old 3"`, "at the new site", "stranded in an old timeline", "stranded in a new timeline"} {
 		if strings.Count(all, want) != 1 {
 			t.Errorf("the new site has %q %d times", want, strings.Count(all, want))
 		}

@@ -60,7 +60,7 @@ func TestMovingInWithFewGrants(t *testing.T) {
 	t.Parallel()
 	c := startSecure(t, 1)
 	const export = "../exchange/chats/testdata/slack"
-	verbsAndFlags := map[string][]string{"keeper": {"import", "--keep-times"}, "appender": {"append,append-as"}}
+	verbsAndFlags := map[string][]string{"keeper": {"import"}, "appender": {"append,append-as", "--keep-times=false"}}
 	verbsAndFlags["renewer"] = []string{"import,trim", "--keep-times", "--anew"}
 	for principal, flags := range verbsAndFlags {
 		c.cli("", "grant", principal, "read,recipients,ack-any,"+flags[0], principal+"/")

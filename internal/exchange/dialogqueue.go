@@ -9,11 +9,13 @@ import (
 	"tidemark/internal/exchange/sorter"
 )
 
-// QueuedDialog is a valid line of a dialog that waits for the end of its import.
+// QueuedDialog is a valid line of a dialog or of other state that waits for the end of its import.
 type QueuedDialog struct {
 	Timeline tidemark.TimelineID
 	Line     int
-	Dialog   Dialog
+	// Dialog has no user if the line has a State.
+	Dialog Dialog
+	State
 	// Anchors is nil if the messages keep their SeqIDs. Otherwise it has the last messages up to each SeqID that
 	// Dialog.Renumbered asks for, the newest first.
 	Anchors map[Uint64][]Anchor

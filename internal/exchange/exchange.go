@@ -60,10 +60,13 @@ type Record struct {
 	Revises *Revises `json:"revises,omitempty"`
 	// Withheld is set for a message whose expired content was left out. Only commands that show messages write it.
 	Withheld *Withheld `json:"withheld,omitempty"`
-	// A line with Conversation, Participant or Dialog is no message. Of the fields above it has only Timeline.
+	// Salvaged marks an entry that only a replaced cluster had. Its SeqID may belong to another message by now.
+	Salvaged bool `json:"salvaged,omitempty"`
+	// A line with one of the following is no message. Of the fields above it has only Timeline.
 	Conversation *Conversation `json:"conversation,omitempty"`
 	Participant  *Participant  `json:"participant,omitempty"`
 	Dialog       *Dialog       `json:"dialog,omitempty"`
+	State
 }
 
 // Revision is the newest revision of an edited or redacted message.
@@ -93,6 +96,8 @@ type Revises struct {
 	Lost bool `json:"lost,omitempty"`
 	// Expired says that the redaction is that of a timer.
 	Expired bool `json:"expired,omitempty"`
+	// MessageID is that of the revised message. Only a salvaged entry has it.
+	MessageID string `json:"message_id,omitempty"`
 }
 
 // Withheld stands for content that has expired.
@@ -135,7 +140,7 @@ func FromMessage(m *tidemark.Message) Record {
 	}
 	if v := m.Revises; v != nil {
 		r.Revises = &Revises{Uint64(v.SeqID), Uint64(v.Number), v.Redacted,
-			hex.EncodeToString(v.Content[:]), v.Superseded, v.Gone, v.Compacted, v.Lost, v.Expired}
+			hex.EncodeToString(v.Content[:]), v.Superseded, v.Gone, v.Compacted, v.Lost, v.Expired, ""}
 	}
 	if m.Withheld != nil {
 		r.Withheld = &Withheld{hex.EncodeToString(m.Withheld.Content[:])}

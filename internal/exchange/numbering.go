@@ -107,9 +107,10 @@ func (n *Numbering) idOf(seq tidemark.SeqID) (tidemark.MessageID, error) {
 	return "", n.failed
 }
 
-// Anchored returns the dialog of a record in a form that outlasts new SeqIDs.
+// Anchored returns a record of state in a form that outlasts new SeqIDs.
 func (n *Numbering) Anchored(r *Record, line int) (*QueuedDialog, error) {
-	d := &QueuedDialog{tidemark.TimelineID(r.Timeline), line, *r.Dialog, map[Uint64][]Anchor{}}
+	d := r.Queued(line)
+	d.Anchors = map[Uint64][]Anchor{}
 	if d.Timeline != n.timeline {
 		return d, nil
 	}
@@ -118,6 +119,9 @@ func (n *Numbering) Anchored(r *Record, line int) (*QueuedDialog, error) {
 		return seq
 	}
 	d.Dialog.Renumbered(note, note)
+	if d.Cursor != nil {
+		d.Cursor.Renumbered(note)
+	}
 	return d, n.failed
 }
 

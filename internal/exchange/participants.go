@@ -117,9 +117,9 @@ type Participant struct {
 	FirstSeqID Uint64 `json:"first_seq_id,omitempty"`
 }
 
-// OfParticipants reports whether the record has a conversation, a participant or a dialog, and no message.
+// OfParticipants reports whether the record has a conversation, a participant or state, and no message.
 func (r *Record) OfParticipants() bool {
-	return r.Conversation != nil || r.Participant != nil || r.Dialog != nil
+	return r.Conversation != nil || r.Participant != nil || r.OfState()
 }
 
 // OfInbox reports whether the record is an entry that the cluster has put into an inbox.
@@ -130,6 +130,9 @@ func (r *Record) OfInbox() bool {
 
 // Change returns what a record of participants asks for, or a *tidemark.InvalidError.
 func (r *Record) Change() (change tidemark.ParticipantChange, err error) {
+	if r.kinds() > 0 {
+		return change, r.checkState()
+	}
 	if r.Dialog != nil {
 		return change, r.checkDialog()
 	}

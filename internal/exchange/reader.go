@@ -32,14 +32,12 @@ type Reader struct {
 	// that Times reads.
 	Times *timetext.Parser
 
-	file     io.Closer
-	counter  *countingReader
-	values   *Values
-	size     int64
-	begun    bool
-	exported bool // that of Exported
-	dated    bool // that of Dated
-	omitted  Omitted
+	file    io.Closer
+	counter *countingReader
+	values  *Values
+	size    int64
+	begun   bool
+	omitted Omitted
 	// serverTime and seq are those of ServerTime and SeqID.
 	serverTime time.Time
 	seq        tidemark.SeqID
@@ -141,26 +139,21 @@ func (r *Reader) NextRecord() (record Record, line int, err error) {
 	if err != nil {
 		return record, line, err
 	}
-	if r.Times == nil {
-		record, err = Decode(value)
-	} else {
-		record, err = decodeTolerantly(value, *r.Times)
-	}
+	record, err = r.decode(value)
 	first := !r.begun
 	r.begun = true
 	if err != nil {
 		return Record{}, line, &LineError{line, withHint(err, value, first)}
 	}
-	r.exported = r.exported || record.SeqID > 0
-	r.dated = r.dated || record.SeqID == 0 && record.ServerTime != nil
 	return record, line, nil
 }
 
-// Exported reports whether any line read so far has a SeqID, as the lines of an export do.
-func (r *Reader) Exported() bool { return r.exported }
-
-// Dated reports whether any line read so far has a server time but no SeqID.
-func (r *Reader) Dated() bool { return r.dated }
+func (r *Reader) decode(value []byte) (Record, error) {
+	if r.Times == nil {
+		return Decode(value)
+	}
+	return decodeTolerantly(value, *r.Times)
+}
 
 // Omitted returns the counts of what Next has left out so far.
 func (r *Reader) Omitted() Omitted { return r.omitted }

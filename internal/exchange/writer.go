@@ -48,7 +48,11 @@ func NewWriter(target io.Writer) *Writer {
 
 // Write writes the message as a line.
 func (w *Writer) Write(m *tidemark.Message) error {
-	record := FromMessage(m)
+	return w.WriteRecord(new(FromMessage(m)))
+}
+
+// WriteRecord writes the record as a line.
+func (w *Writer) WriteRecord(record *Record) error {
 	line, err := record.AppendLine(w.buffer[:0])
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"fmt"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -70,12 +69,15 @@ func (s *Service) ListBlocks(ctx context.Context, r *BlocksRequest) (list BlockL
 	return BlockList{blocks, s.gate.shown(&r.Consistency, applied, age)}, nil
 }
 
-// listsBlocks has no verb: not even an admin learns whom a user has blocked.
+// listsBlocks shows the blocks of another user only to a caller that can read them in a backup anyway.
 func listsBlocks(user tidemark.Principal) rule {
 	return func(p *access.Permissions) error {
 		if p == access.Unrestricted || p.Principal() == user {
 			return nil
 		}
-		return fmt.Errorf("%w: only the user itself lists its blocks; no verb allows it", tidemark.ErrPermissionDenied)
+		if !p.OnCluster().Has(tidemark.VerbBackup) {
+			return lacks(tidemark.VerbBackup, "on the cluster to list the blocks of another user")
+		}
+		return nil
 	}
 }

@@ -19,7 +19,8 @@ var (
 
 // markNames are the folded names of columns that probably mark deleted messages, or members who have left.
 var markNames = []string{
-	"deleted", "isdeleted", "deletedat", "deleteat", "deletedon", "removed", "isremoved", "removedat", "leftat", "hasleft",
+	"deleted", "isdeleted", "deletedat", "deleteat", "deletedon", "removed", "isremoved", "removedat",
+	"leftat", "hasleft",
 }
 
 // possibleMarks returns the unused columns with such a name, unless --map decides. They are not taken by their names,

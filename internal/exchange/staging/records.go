@@ -3,6 +3,7 @@ package staging
 import (
 	"errors"
 	"io"
+	"strings"
 
 	"tidemark"
 	"tidemark/internal/exchange"
@@ -30,8 +31,8 @@ func (s *Stage) ReadRecords(in *Input, times timetext.Parser) error {
 		case isBroken:
 			err = s.Reject(at, broken.Err)
 		case err != nil:
-		case record.Dialog != nil:
-			err = s.addDialog(at, &record, &numbering)
+		case record.OfState():
+			err = s.addState(at, &record, &numbering)
 		case record.OfParticipants():
 			err = s.addParticipants(at, &record)
 		case !omitted.Omits(&record):
@@ -86,7 +87,7 @@ func (s *Stage) addParticipants(at Place, r *exchange.Record) error {
 	return s.Add(Entry{Place: at, Kind: Member, Draft: of, Join: join})
 }
 
-func (s *Stage) addDialog(at Place, r *exchange.Record, numbering *exchange.Numbering) error {
+func (s *Stage) addState(at Place, r *exchange.Record, numbering *exchange.Numbering) error {
 	if _, err := r.Change(); err != nil {
 		return s.Reject(at, err)
 	}
@@ -94,17 +95,51 @@ func (s *Stage) addDialog(at Place, r *exchange.Record, numbering *exchange.Numb
 	if err != nil {
 		return err
 	}
-	user, known := s.principalOf(d.Dialog.User)
-	if !known {
-		s.LeftOut.Add("dialogs of users whose new names are invalid or another's", 1)
+	if !s.renameState(d) {
+		s.LeftOut.Add("dialogs, cursors, recipients and blocks of users whose new names are invalid or another's", 1)
 		return nil
 	}
-	before := s.added
-	err = s.Add(Entry{Place: at, Kind: Settings, Draft: tidemark.Draft{Timeline: d.Timeline}, HasDialogs: true})
-	if err != nil || s.added == before {
-		return err
+	if d.Blocks == nil {
+		before := s.added
+		of := tidemark.Draft{Timeline: d.Timeline}
+		err = s.Add(Entry{Place: at, Kind: Settings, Draft: of, HasDialogs: r.Dialog != nil})
+		if err != nil || s.added == before {
+			return err
+		}
+		d.Timeline = tidemark.TimelineID(s.options.Prefix) + d.Timeline
 	}
-	d.Timeline = tidemark.TimelineID(s.options.Prefix) + d.Timeline
-	d.Dialog.User = string(user)
 	return s.Dialogs.Add(d)
+}
+
+// renameState gives the users and recipients of a line their new names, and reports whether all have one.
+func (s *Stage) renameState(d *exchange.QueuedDialog) bool {
+	all := true
+	rename := func(name string) string {
+		user := tidemark.UserOf(name)
+		principal, known := s.principalOf(user)
+		all = all && (known || (s.options.Users.Prefix == "" && s.options.Users.Names == nil))
+		if !known {
+			return name
+		}
+		return string(principal) + name[len(user):]
+	}
+	switch {
+	case d.Dialog.User != "":
+		d.Dialog.User = rename(d.Dialog.User)
+	case d.Cursor != nil:
+		d.Cursor.Reader = rename(d.Cursor.Reader)
+	case d.Blocks != nil:
+		d.Timeline = tidemark.TimelineID(tidemark.SettingsPrefix + rename(string(exchange.Blocker(d.Timeline))))
+	}
+	for i, user := range d.Blocks {
+		d.Blocks[i] = tidemark.Principal(rename(string(user)))
+	}
+	for i, recipient := range d.Recipients {
+		d.Recipients[i] = tidemark.TimelineID(s.options.Prefix) + recipient
+		if owner, isInbox := strings.CutPrefix(string(recipient), tidemark.InboxPrefix); isInbox {
+			user, _, _ := strings.Cut(owner, "/")
+			d.Recipients[i] = tidemark.TimelineID(tidemark.InboxPrefix + rename(user) + owner[len(user):])
+		}
+	}
+	return all
 }

@@ -254,6 +254,8 @@ func (d *dater) visit(e *Entry) error {
 	case e.Kind != Message:
 	case e.Time != tidemark.NoTime:
 		d.last = e.Time
+	case d.last == tidemark.NoTime && s.options.TakesUndated:
+		return s.put(s.entries, binary.BigEndian.AppendUint64(s.keyStart(e), e.ordinal), e)
 	case d.last == tidemark.NoTime:
 		s.Messages--
 		return s.Reject(e.Place, fmt.Errorf("has no time to keep, and neither has another message of %s", e.Timeline))

@@ -27,6 +27,9 @@ type Options struct {
 	FilePrefix string
 	// ByTime orders the messages of each timeline by their times, and not as the input has them.
 	ByTime bool
+	// TakesUndated accepts a timeline in which no message has a time, although ByTime is set. Its messages stay in the
+	// order of the input.
+	TakesUndated bool
 	// Bad is called for each line that cannot be imported. If it returns an error, reading ends with it. Otherwise
 	// the line is left out.
 	Bad func(*Error) error
@@ -204,7 +207,8 @@ func (s *Stage) put(into *sorter.Sorter, key []byte, e *Entry) error {
 }
 
 // Each visits the entries by timeline, and within one by Kind. Each message id and each participant comes once. If
-// the options say ByTime, every message has a Time, which never decreases within a timeline.
+// the options say ByTime, every message has a Time, which never decreases within a timeline. The exception
+// is that of TakesUndated.
 func (s *Stage) Each(ctx context.Context, visit func(*Entry) error) error {
 	return s.entries.Each(ctx, func(_, value []byte) error {
 		e := s.decode(value)

@@ -170,7 +170,8 @@ func TestImportOfTimes(t *testing.T) {
 	importOf := func(field, at string) string {
 		return "import " + s.file(fmt.Sprintf(`{"timeline":"c","message_id":%q,%q:%[1]q}`, at, field))
 	}
-	s.want(exit.OK, importOf("server_time", "2024-03-05T10:15:30Z"), "server_time, which is not kept")
+	s.quiet(importOf("server_time", "2024-03-05T10:15:30Z"))
+	s.quiet("get c 1 -o jsonl", `"server_time":"2024-03-05T10:15:30Z"`)
 	s.quiet(importOf("client_time", "2024-03-05T10:15:30-23:59"))
 	for at, want := range map[string]string{
 		"2024-03-05T10:15:30+24:00":       "offset of its zone",
@@ -219,7 +220,7 @@ func TestHistoryThatDoesNotFitNeverAdvisesATrim(t *testing.T) {
 		back: "5 follows 6",
 	} {
 		got := s.want(exit.Failed, "import --history "+s.file(file), want)
-		if strings.Contains(got.err, "tidemark trim") || strings.Contains(got.err, "--keep") {
+		if strings.Contains(got.err, "tidemark trim") || strings.Contains(got.err, "--keep ") {
 			t.Errorf("the error advises a trim: %s", got.err)
 		}
 	}

@@ -228,7 +228,7 @@ func TestMutesAndAlwaysFanOutTravelWithAnExport(t *testing.T) {
 	if strings.Contains(second, "always_fan_out") {
 		t.Errorf("earlier versions refuse this export:\n%s", second)
 	}
-	for _, mode := range []string{"", " --history", " --keep-times"} {
+	for _, mode := range []string{"", " --keep-times=false", " --keep-times"} {
 		to := shellOfNode(t)
 		// This adds nobody, and prints the settings.
 		const settings = "participants conv/1 --add bob -o json"

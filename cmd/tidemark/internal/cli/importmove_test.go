@@ -27,11 +27,11 @@ func TestImportOfSeveralFiles(t *testing.T) {
 	earlier := s.file(`{"timeline":7,"message_id":1,"body":"earlier","client_time":1709633730,"type":null}`)
 	s.quiet("import --keep-times --prefix conv/ "+later+" "+earlier, "imported 2 messages")
 	s.quiet("get conv/7 2", "later", "2024-03-05T10:15:31")
-	s.want(exit.OK, "import "+later+" "+earlier, "imported 2 messages", "--keep-times keeps it")
+	s.quiet("import --keep-times=false "+later+" "+earlier, "imported 2 messages")
 	s.quiet("get 7 2", "earlier")
 
-	table := "import --from csv --prefix one " + s.file("text,ts\nsecond,1709633731\nfirst,1709633730\n")
-	s.want(exit.OK, table, "2 messages, 0 of them", "without --keep-times")
+	table := "import --from csv --keep-times=false --prefix one " + s.file("text,ts\nsecond,1709633731\nfirst,1709633730\n")
+	s.quiet(table, "2 messages, 0 of them")
 	s.want(exit.OK, table, "2 messages, 2 of them")
 	s.quiet("get one 2", "first")
 }
@@ -60,7 +60,7 @@ func TestFlagsOfImport(t *testing.T) {
 		"--time-zone Berlin":               "such as Europe/Berlin",
 		"--date-order ymd":                 "--date-order must be",
 		"--prune":                          "--prune needs --update",
-		"--update":                         "need --keep-times",
+		"--anew --keep-times=false":        "go without --keep-times=false",
 		"--anew --update":                  "--anew goes without --update",
 		"--prune --skip-invalid":           "--prune goes without --skip-invalid",
 		"--history --user-prefix u":        "--history goes without --user-prefix",

@@ -31,10 +31,10 @@ func repeatedImports(s *shell, members ...string) map[string]string {
 	}
 	export, bulk := s.file(own.String()), s.file(mattermost.String())
 	return map[string]string{
-		"plain":                 "import " + export,
+		"plain":                 "import --keep-times=false " + export,
 		"history":               "import --history " + export,
 		"times":                 "import --keep-times " + export,
-		"mattermost":            "import --from mattermost " + bulk,
+		"mattermost":            "import --from mattermost --keep-times=false " + bulk,
 		"mattermost with times": "import --from mattermost --keep-times " + bulk,
 	}
 }
@@ -114,7 +114,7 @@ func TestRepeatedImportKeepsDeletions(t *testing.T) {
 		s.quiet("participants conv/t/c --add zoe --message hello")
 		s.want(exit.OK, again("dan"), "ann is not added")
 		s.lacks("read conv/t/c", "text")
-		if later := again("dan", "eve"); strings.Contains(later, "--keep-times") {
+		if later := again("dan", "eve"); strings.Contains(later, "--keep-times ") {
 			s.want(exit.OK, later, "eve is not added", "no message in common")
 		}
 		s.lacks("participants conv/t/c", "ann", "bob", "cyd", "dan", "eve")
@@ -156,7 +156,7 @@ func TestPersonalChatsOfTwoAccountsStayApart(t *testing.T) {
 		"mixed":      {telegramChat(s, 0, 9, 1), telegramChat(s, 2, 9, 2)},
 		"notes":      {s.file(`{"type":"saved_messages","id":9,"messages":[]}`), telegramChat(s, 2, 2, 2)},
 	} {
-		for way, flags := range map[string]string{"times": " --keep-times ", "plain": " "} {
+		for way, flags := range map[string]string{"times": " --keep-times ", "plain": " --keep-times=false "} {
 			timeline := name + "/" + way + "/9"
 			line := "import --from telegram --prefix " + name + "/" + way + "/" + flags
 			s.want(exit.Failed, line+files[0]+" "+files[1], "--prefix of its own", "nothing was imported")

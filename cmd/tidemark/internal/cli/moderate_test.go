@@ -27,7 +27,10 @@ func TestAModeratorTakesDownAndNothingElse(t *testing.T) {
 	s.matches("read conv/1"+desk, `\(redacted\) 2 \S+ desk .*\(redacts 1\)$`)
 
 	s.quiet("participants conv/1 --add bob" + admin)
-	s.want(1, "export --dialogs --prefix conv/"+desk, "need the verb ack-any")
-	file := s.want(0, "export --dialogs --prefix conv/"+admin, "exported 1 dialog").out
+	s.want(1, "export --prefix conv/"+desk, "need the verbs", "ack-any", "recipients", "--dialogs=false")
+	s.want(0, "export --dialogs=false --prefix conv/"+desk, "left out: dialogs")
+	s.want(0, "grant desk ack-any,recipients conv/"+admin)
+	s.want(1, "export --prefix conv/"+desk, "it needs backup")
+	file := s.want(0, "export --prefix conv/"+admin, "exported 1 dialog").out
 	s.want(0, "import --keep-times --prefix moved/ "+s.file(file)+admin, "1 dialogs")
 }

@@ -162,7 +162,7 @@ func (s *site) compareBlocks(w *world, u user) error {
 	if got := must(s.clients[u].ListBlocks(w.ctx, u)).Users; !slices.Equal(got, s.blockedBy(u)) {
 		return fmt.Errorf("%s has blocked %v in %s; want %v", u, got, s.name, s.blockedBy(u))
 	}
-	_, err := s.admin.ListBlocks(w.ctx, u)
+	_, err := s.clients[u].ListBlocks(w.ctx, u+"2")
 	succeeds(err, tidemark.ErrPermissionDenied)
 	return nil
 }

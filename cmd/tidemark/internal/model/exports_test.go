@@ -3,6 +3,7 @@ package model
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"tidemark"
 	"tidemark/client"
@@ -24,7 +25,16 @@ func copyByExport(w *world) bool {
 	must(s.cluster.Certificates.FirstKey(w.ctx, s.cluster.Addresses(), network(w)))
 	must((&transfer.History{}).Run(w.ctx, s.admin, exchange.NewReader(&file)))
 	s.reference = w.live.clone()
-	clear(s.blocks) // an export has none
+	for _, u := range users { // an export with a prefix has the blocks of participants
+		if !slices.ContainsFunc(roomIDs, func(id tidemark.TimelineID) bool { return slices.Contains(s.rooms[id].users(), u) }) {
+			for _, other := range users {
+				delete(s.blocks, block{u, other})
+			}
+		}
+		if got := must(s.admin.ListBlocks(w.ctx, u)).Users; !slices.Equal(got, s.blockedBy(u)) {
+			failf("%s has blocked %v after the import; want %v", u, got, s.blockedBy(u))
+		}
+	}
 	for _, r := range s.rooms {
 		for u, m := range r.members {
 			if r.isHidden(m) { // what is trimmed cannot bring it back
@@ -32,7 +42,6 @@ func copyByExport(w *world) bool {
 				r.members[u] = m
 			}
 		}
-		r.title = ""      // of the attributes, an export has only the timer and the lifetime
 		if !r.collapsed { // no call tells the exporter which replies count for nobody
 			r.switched = 0
 		}

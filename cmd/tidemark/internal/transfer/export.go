@@ -16,7 +16,7 @@ import (
 type Export struct {
 	// Prefix selects the timelines whose ids start with it; empty for all.
 	Prefix string
-	// Dialogs adds the state of each user in each conversation.
+	// Dialogs adds the state of each user in each conversation, and all of exchange.State.
 	Dialogs bool
 	// Total, if not nil, is called with the number of messages to export.
 	Total func(messages uint64)
@@ -26,11 +26,16 @@ type Export struct {
 
 	// roots has those of the current timeline's threads, if Dialogs is set.
 	roots map[tidemark.SeqID]bool
+	// users has those whose blocks are to be exported, if Dialogs is set.
+	users       map[tidemark.Principal]bool
+	triedBlocks bool
 }
 
 // Exported is the result of an export.
 type Exported struct {
 	Messages, Participants, Dialogs int
+	// WithoutDialogs says that Export.Dialogs was not set, or that the cluster is too old to list such state.
+	WithoutDialogs bool
 	// Trimmed are the timelines whose oldest messages were trimmed during the export. Deleted are
 	// those that were deleted.
 	Trimmed []Beginning
@@ -57,18 +62,11 @@ func (s Exported) Rate() float64 { return rate(s.Messages, s.Elapsed) }
 // matches the listing.
 func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) (summary Exported, err error) {
 	begin := time.Now()
-	var heads []client.Timeline
-	var total uint64
-	for head, err := range c.Timelines(ctx, e.Prefix) {
-		if err != nil {
-			return summary, err
-		}
-		heads = append(heads, head)
-		total += uint64(head.Last + 1 - head.First)
+	heads, err := e.begin(ctx, c)
+	if err != nil {
+		return summary, err
 	}
-	if e.Total != nil {
-		e.Total(total)
-	}
+	summary.WithoutDialogs = !e.Dialogs
 	var damaged []tidemark.TimelineID
 	var damage error
 	var lines spool
@@ -84,7 +82,7 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 			err = exportTimer(&lines, &head)
 		}
 		if err == nil {
-			dialogs, err = e.dialogs(ctx, c, &lines, head)
+			dialogs, err = e.state(ctx, c, &lines, head)
 		}
 		if err == nil {
 			summary.Dialogs += dialogs
@@ -110,9 +108,34 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 			return summary, fmt.Errorf("export timeline %q: %w", head.ID, err)
 		}
 	}
+	if err := e.blocks(ctx, c, w); err != nil {
+		return summary, err
+	}
 	summary.Elapsed = time.Since(begin)
 	summary.Damaged = damaged
 	return summary, damage
+}
+
+// begin lists the timelines. It turns Dialogs off for a cluster below feature level 20.
+func (e *Export) begin(ctx context.Context, c *client.Client) (heads []client.Timeline, err error) {
+	if e.Dialogs {
+		if e.Dialogs, err = newPast(c, false, nil).knowsTerms(ctx); err != nil {
+			return nil, err
+		}
+	}
+	e.users = map[tidemark.Principal]bool{}
+	var total uint64
+	for head, err := range c.Timelines(ctx, e.Prefix) {
+		if err != nil {
+			return nil, err
+		}
+		heads = append(heads, head)
+		total += uint64(head.Last + 1 - head.First)
+	}
+	if e.Total != nil {
+		e.Total(total)
+	}
+	return heads, nil
 }
 
 // timeline collects the lines of one timeline, and returns the number of messages and the first
@@ -179,6 +202,9 @@ func (e *Export) messages(
 			return n, 0, err
 		}
 		record := exchange.FromMessage(words)
+		if e.Dialogs && e.Prefix == "" {
+			e.users[tidemark.Principal(tidemark.UserOf(message.Sender))] = true
+		}
 		root := tidemark.TagsOf(message.Attributes).Thread
 		if e.Dialogs && root != 0 {
 			e.roots[root] = true

@@ -14,14 +14,9 @@ import (
 )
 
 // dialogs collects the lines of a timeline's dialogs, as they are now, and returns the number of their users.
-func (e *Export) dialogs(ctx context.Context, c *client.Client, lines *spool, head client.Timeline) (n int, err error) {
-	if !e.Dialogs || !head.ID.HasDialogs() {
-		return 0, nil
-	}
-	users, err := usersOf(ctx, c, head.ID)
-	if err != nil {
-		return 0, err
-	}
+func (e *Export) dialogs(
+	ctx context.Context, c *client.Client, lines *spool, head client.Timeline, users []tidemark.Principal,
+) (n int, err error) {
 	// These come first, since a floor that rises would end the marked_unread of a user who has joined again.
 	if err := exportKeptDeletions(ctx, c, lines, &head); err != nil {
 		return 0, err
@@ -63,32 +58,6 @@ func exportKeptDeletions(ctx context.Context, c *client.Client, lines *spool, he
 		}
 	}
 	return nil
-}
-
-// usersOf returns the users who may have a dialog in a timeline, in byte order.
-func usersOf(ctx context.Context, c *client.Client, id tidemark.TimelineID) ([]tidemark.Principal, error) {
-	// Without this verb, lists leave out what is private, and do not fail.
-	if verbs, err := c.Access().Can(ctx, "", id); err != nil {
-		return nil, err
-	} else if !verbs.Has(tidemark.VerbAckAny) {
-		return nil, fmt.Errorf("%w: its dialogs need the verb %v", tidemark.ErrPermissionDenied, tidemark.VerbAckAny)
-	}
-	users := map[tidemark.Principal]bool{}
-	for p, err := range c.Participants(ctx, id, client.Session()) {
-		if err != nil {
-			return nil, err
-		}
-		users[p.User] = true
-	}
-	for cursor, err := range c.TimelineCursors(ctx, id, client.Session()) {
-		if err != nil {
-			return nil, err
-		}
-		if user := tidemark.Principal(tidemark.UserOf(string(cursor.Reader))); user.ValidateUser("user") == nil {
-			users[user] = true
-		}
-	}
-	return slices.Sorted(maps.Keys(users)), nil
 }
 
 // FindDialog returns a user's dialog in a timeline, also a hidden one, or nil if the caller sees none.

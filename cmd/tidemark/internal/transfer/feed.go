@@ -23,8 +23,6 @@ type parsed struct {
 	written      time.Time
 	participants *exchange.Record
 	err          error
-	// exported and dated are those of the exchange.Reader after the line.
-	exported, dated bool
 }
 
 // feeder sends the lines of an Import.
@@ -41,8 +39,6 @@ type feeder struct {
 	stretch   stretch
 	// lifetimes has those that were looked up in the cluster.
 	lifetimes map[tidemark.TimelineID]time.Duration
-	// exported and dated say that Renumbered and Redated were called.
-	exported, dated bool
 	// summary has the lines that were not sent.
 	summary Summary
 	// dialogs belongs to read until run has returned.
@@ -79,12 +75,13 @@ func (f *feeder) run(ctx, feeding context.Context, lines *exchange.Reader) error
 	return feeding.Err()
 }
 
+var errDated = errors.New("has a time, and the first message has none; " +
+	"give --keep-times to keep the times, or --keep-times=false to append all messages")
+
 // read closes ahead after the line that ends the import, or when ctx ends.
 func (f *feeder) read(ctx context.Context, lines *exchange.Reader, ahead chan<- parsed) {
 	defer close(ahead)
 	put := func(p parsed) error {
-		p.exported = lines.Exported()
-		p.dated = lines.Dated()
 		select {
 		case ahead <- p:
 		case <-ctx.Done():
@@ -97,7 +94,7 @@ func (f *feeder) read(ctx context.Context, lines *exchange.Reader, ahead chan<- 
 		if _, err := r.Change(); err != nil {
 			return &exchange.LineError{Line: line, Err: err}
 		}
-		if r.Dialog == nil {
+		if !r.OfState() {
 			return put(parsed{line: line, participants: new(*r)})
 		}
 		dialog, err := numbering.Anchored(r, line)
@@ -108,6 +105,9 @@ func (f *feeder) read(ctx context.Context, lines *exchange.Reader, ahead chan<- 
 	}
 	for {
 		draft, line, err := lines.Next()
+		if err == nil && f.OnlyUndated && (draft.ClientTime != tidemark.NoTime || !lines.ServerTime().IsZero()) {
+			err = &exchange.LineError{Line: line, Err: errDated}
+		}
 		p := parsed{line: line, draft: draft, seq: lines.SeqID(), written: lines.ServerTime(), err: err}
 		if err == nil && p.seq != 0 {
 			p.tagging, p.err = numbering.Take(&draft, p.seq)
@@ -147,7 +147,6 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if err := f.participants.send(ctx); err != nil {
 		return err
 	}
-	f.notify(p)
 	if invalid, ok := errors.AsType[*exchange.LineError](p.err); ok && f.SkipInvalid {
 		f.skip(invalid)
 		return nil
@@ -189,17 +188,6 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	return nil
 }
 
-func (f *feeder) notify(p *parsed) {
-	if p.exported && !f.exported && f.Renumbered != nil {
-		f.Renumbered()
-	}
-	if p.dated && !f.dated && f.Redated != nil {
-		f.Redated()
-	}
-	f.exported = p.exported
-	f.dated = p.dated
-}
-
 func (f *feeder) skip(err *exchange.LineError) {
 	f.reject(err)
 	f.summary.Rejected++
@@ -211,9 +199,11 @@ func (f *feeder) screen(ctx context.Context, p *parsed) (appends bool, err error
 	if expired, err := f.leavesOutExpired(ctx, p); expired || err != nil {
 		return false, err
 	}
+	if revised, err := f.leavesOutRevised(ctx, &p.draft); revised || err != nil {
+		return false, err
+	}
 	if was := f.past.of(id); was.last == 0 && !was.deleted {
-		f.past.warnOfErased(p.draft.Sender)
-		return true, nil
+		return !f.past.leavesOutErased(id, p.draft.Sender), nil
 	}
 	if f.timelines[id] == nil {
 		f.timelines[id] = &repeats{past: f.past, id: id}

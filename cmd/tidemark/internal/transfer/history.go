@@ -79,7 +79,7 @@ func (p *part) last() tidemark.SeqID {
 // that could prove its messages to be an earlier import of the same history are in the gap. An operator who is sure
 // can trim the timeline to nothing and import again, which deletes the messages of the earlier import.
 func (p *part) explain(c *tidemark.SequenceConflictError) string {
-	const otherwise = "import these lines under another timeline id, or without --history"
+	const otherwise = "import these lines under another --prefix, or append them with --keep-times=false"
 	holds := fmt.Sprintf("%s has messages of its own, with the SeqIds %d to %d", p.timeline, c.First, c.Last)
 	if c.First == 0 || c.First > c.Last {
 		holds = fmt.Sprintf("%s has used the SeqIds up to %d", p.timeline, c.Last)
@@ -150,12 +150,12 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 			err = importDialogs(ctx, past, &dialogs, &summary)
 			return summary, err
 		case err != nil:
-		case timeline == summary.failing:
+		case timeline == summary.failing && record.Blocks == nil:
 			h.report(0)
-		case record.Dialog != nil && timeline == r.inbox.latest:
-			past.leaveOut("dialogs in timelines with inbox entries")
-		case record.Dialog != nil:
-			err = dialogs.Add(&exchange.QueuedDialog{Timeline: timeline, Line: line, Dialog: *record.Dialog})
+		case (record.Dialog != nil || record.Cursor != nil) && timeline == r.inbox.latest:
+			past.leaveOut("dialogs and cursors in timelines with inbox entries")
+		case record.OfState():
+			err = dialogs.Add(record.Queued(line))
 			h.report(0)
 		case record.OfParticipants():
 			r.current.lifetime = cmp.Or(record.Lifetime(), r.current.lifetime)
@@ -377,7 +377,26 @@ func (p *part) lookBack(ctx context.Context, past *past) error {
 			}
 		}
 	}
-	return past.lookAtUsers(ctx, senders)
+	if err := past.lookAtUsers(ctx, senders); err != nil {
+		return err
+	}
+	return p.withoutErasedTexts(past)
+}
+
+// withoutErasedTexts redacts the entries of erased users. A history cannot leave them out.
+func (p *part) withoutErasedTexts(past *past) error {
+	for i := range p.messages {
+		if m := &p.messages[i]; past.surelyErased(m.Sender) && !isRedacted(m) {
+			words, err := Words(m)
+			if err != nil {
+				return err
+			}
+			withoutText(words)
+			*m = clientMessage(words)
+			past.leaveOut("texts of messages of erased users")
+		}
+	}
+	return nil
 }
 
 func (h *History) report(imported int) {
@@ -393,11 +412,15 @@ func messageOf(r *exchange.Record, now time.Time) (m client.Message, previous ti
 		return m, previous, err
 	}
 	withoutExpiredText(&words, now)
-	m = client.Message{
+	previous, err = r.Previous()
+	return clientMessage(&words), previous, err
+}
+
+// clientMessage is the inverse of Words.
+func clientMessage(words *tidemark.Message) client.Message {
+	return client.Message{
 		Draft: clientDraft(&words.Draft), SeqID: words.SeqID, ServerTime: words.ServerTime.Go(), Digest: words.Digest,
 		Revision: words.Revision, Revises: words.Revises, ExpiresAt: expiryOf(words.ExpiresAt), Thread: words.Thread,
 		Silent: words.Silent,
 	}
-	previous, err = r.Previous()
-	return m, previous, err
 }

@@ -219,23 +219,13 @@ func all(ctx context.Context, t *testing.T, c *client.Client, timeline tidemark.
 	return &client.Page{Messages: page.Messages, PreviousDigest: page.PreviousDigest, Timeline: page.Timeline}
 }
 
-// An import without history says what it leaves out of an export. Before it sends anything, it says
-// that messages get new SeqIDs.
+// An import without history says what it leaves out of an export.
 func TestPlainImportOfAnExport(t *testing.T) {
 	t.Parallel()
 	ctx, from := connect(t)
 	_, to := connect(t)
 	live(ctx, t, from)
-	announced := false
-	plain := transfer.Import{
-		Renumbered: func() { announced = true },
-		Sending: func(tidemark.Draft) {
-			if !announced {
-				t.Error("a message was sent before Renumbered was called")
-			}
-		},
-	}
-	summary, err := plain.Run(ctx, to, exchange.NewReader(bytes.NewReader(exportAll(ctx, t, from))))
+	summary, err := new(transfer.Import).Run(ctx, to, exchange.NewReader(bytes.NewReader(exportAll(ctx, t, from))))
 	if err != nil {
 		t.Fatal(err)
 	}

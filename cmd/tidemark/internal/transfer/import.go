@@ -31,12 +31,10 @@ type Import struct {
 	Acknowledged func(*client.AppendResult) error
 	// Rejected, if not nil, is called for each line that is skipped.
 	Rejected func(*exchange.LineError)
-	// Renumbered, if not nil, is called before the first message with a SeqID is sent. The import
-	// appends messages, so they get new SeqIDs.
-	Renumbered func()
-	// Redated, if not nil, is called before the first message with a server time but no SeqID is sent.
-	// The message gets a new server time.
-	Redated func()
+	// OnlyUndated makes a line with a time invalid, because an append would not keep that time.
+	OnlyUndated bool
+	// Salvage, if not nil, says that the lines are salvaged. It has their revisions.
+	Salvage *Salvage
 }
 
 // Summary is the result of an import.
@@ -134,6 +132,7 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 			lines.Skipped()
 		}
 	})
+	past.salvaging = i.Salvage != nil
 	f := &feeder{
 		Import: i, past: past, participants: &roster{past: past, renumbered: true}, flight: flight, slots: slots,
 		timelines: map[tidemark.TimelineID]*repeats{}, stretch: stretch{locator: newLocator(past, "")},

@@ -19,6 +19,9 @@ const dialogsAttribute = "tidemark.import.dialogs"
 func importDialogs(ctx context.Context, p *past, queue *exchange.DialogQueue, summary *Summary) error {
 	var t *timelineDialogs
 	err := queue.Each(ctx, func(d *exchange.QueuedDialog) (err error) {
+		if d.Blocks != nil {
+			return importBlocks(ctx, p, d, summary)
+		}
 		if t == nil || t.id != d.Timeline {
 			if err := t.end(ctx); err != nil {
 				return err
@@ -46,6 +49,13 @@ type timelineDialogs struct {
 	// counted is the last user in Summary.Dialogs.
 	counted tidemark.Principal
 	pending []*pendingDialog
+	// absent says that the timeline does not exist, and may be created.
+	absent bool
+	// cursors and own wait to be sent. participants and readers are nil until cursors need them.
+	cursors      []exchange.Cursor
+	own          exchange.State
+	participants map[tidemark.Principal]bool
+	readers      map[tidemark.ReaderID]bool
 }
 
 func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary *Summary) (*timelineDialogs, error) {
@@ -53,7 +63,11 @@ func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary 
 	if err != nil && !isAbsent(err) {
 		return nil, fmt.Errorf("look for the dialogs of %s: %w", id, err)
 	}
+	if err := p.lookAt(ctx, id); err != nil {
+		return nil, err
+	}
 	return &timelineDialogs{
+		absent:  err != nil && !p.of(id).deleted && !summary.failed[id],
 		locator: newLocator(p, id), summary: summary, skipped: err != nil || summary.failed[id],
 		repeated: head.Attributes[dialogsAttribute] != "" && !p.overrule,
 	}, p.needTerms(ctx, id)
@@ -63,6 +77,14 @@ func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary 
 func (t *timelineDialogs) end(ctx context.Context) error {
 	if t == nil {
 		return nil
+	}
+	if err := t.flushCursors(ctx); err != nil {
+		return err
+	}
+	if err := t.setOwnState(ctx); refused(err) {
+		t.summary.fail(t.id, fmt.Errorf("its attributes and recipients: %w", err))
+	} else if err != nil {
+		return fmt.Errorf("the attributes and recipients of %s: %w", t.id, err)
 	}
 	if err := t.flush(ctx); err != nil || t.counted == "" || t.repeated || t.incomplete {
 		return err
@@ -76,9 +98,16 @@ func (t *timelineDialogs) end(ctx context.Context) error {
 }
 
 func (t *timelineDialogs) add(ctx context.Context, d *exchange.QueuedDialog) error {
+	if d.Dialog.User == "" {
+		return t.addState(ctx, d)
+	}
 	if t.skipped {
 		t.leaveOut("dialogs in timelines that are not imported")
 		return nil
+	}
+	// A cursor may bring a floor, which would end a marked_unread.
+	if err := t.flushCursors(ctx); err != nil {
+		return err
 	}
 	pending := &pendingDialog{line: d.Line, user: tidemark.Principal(d.Dialog.User), outsider: d.Dialog.Outsider}
 	line, err := t.renumber(ctx, d)
@@ -168,7 +197,7 @@ func (t *timelineDialogs) reduce(u *tidemark.DialogUpdate, has *client.Dialog) b
 		len(u.SetAttributes)+len(u.ReadTags)+len(u.LeaveThreads) > 0
 }
 
-// renumber returns the dialog with the SeqIDs that its messages have here.
+// renumber returns the dialog with the SeqIDs that its messages have here. It changes a cursor in place.
 func (t *timelineDialogs) renumber(ctx context.Context, d *exchange.QueuedDialog) (_ exchange.Dialog, failed error) {
 	if d.Anchors == nil {
 		return d.Dialog, nil
@@ -193,5 +222,8 @@ func (t *timelineDialogs) renumber(ctx context.Context, d *exchange.QueuedDialog
 		return 0
 	}
 	line := d.Dialog.Renumbered(upTo, exactly)
+	if d.Cursor != nil {
+		*d.Cursor = d.Cursor.Renumbered(upTo)
+	}
 	return line, failed
 }

@@ -23,7 +23,7 @@ const moveCalls = 16
 // Move imports the history in a stage.
 type Move struct {
 	// KeepTimes makes the times of the messages their server times, and marks them as read. The stage must be
-	// ordered by time. Otherwise the messages are appended like new ones.
+	// ordered by time. Otherwise the messages are appended like new ones, as those without a time always are.
 	KeepTimes bool
 	// Overrule also imports what the cluster has deleted, trimmed or removed, as far as KeepTimes allows.
 	Overrule bool

@@ -12,7 +12,7 @@ import (
 
 // marksRead reports whether there is a history without dialogs, and none that was appended like new messages.
 func (t *movedTimeline) marksRead() bool {
-	return !t.hasDialogs && t.last > 0 && (t.KeepTimes || t.ours == 0)
+	return !t.hasDialogs && t.last > 0 && (t.keepsTimes || t.ours == 0)
 }
 
 // noteMarks notes that each participant has read the imported history. If the stage has members, so has each one who
@@ -84,7 +84,7 @@ func (t *movedTimeline) markOneByOne(ctx context.Context, readers map[tidemark.S
 
 // noteReply remembers a message for markThreads, unless its root is 0.
 func (t *movedTimeline) noteReply(root, reply tidemark.SeqID) error {
-	if root == 0 || !t.KeepTimes {
+	if root == 0 || !t.keepsTimes {
 		return nil
 	}
 	// The newest reply of each thread comes first.

@@ -89,7 +89,7 @@ func (s *survey) checkReceipt(ctx context.Context) error {
 
 // withoutKnown adds a batch to the tally, and accounts for the entries that the receipt vouches for.
 func (t *movedTimeline) withoutKnown(batch []*staging.Entry) (rest []*staging.Entry) {
-	if t.source == "" && t.was.known == 0 && t.was.members == "" || !t.KeepTimes {
+	if t.source == "" && t.was.known == 0 && t.was.members == "" || !t.keepsTimes {
 		return batch
 	}
 	for _, e := range batch {
@@ -131,7 +131,7 @@ func (t *movedTimeline) mirrors() bool {
 // writeReceipt must be the last step, so that an interrupted import leaves none that matches. A table gets none,
 // because its import may lack the grant for attributes.
 func (t *movedTimeline) writeReceipt(ctx context.Context) error {
-	if t.source == "" || !t.KeepTimes || !t.mirrors() {
+	if t.source == "" || !t.keepsTimes || !t.mirrors() {
 		return nil
 	}
 	// Below feature level 20 the marks are still to come, and tags may be missing.

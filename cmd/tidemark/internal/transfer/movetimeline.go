@@ -44,6 +44,8 @@ type movedTimeline struct {
 	// otherNames says that the timeline has one of them from another sender.
 	otherNames bool
 
+	// keepsTimes is Move.KeepTimes, unless no message of the timeline has a time.
+	keepsTimes bool
 	// extended says that this import has added messages with their times.
 	extended bool
 	// lifetime and timer are those of the stage. hasDialogs says that it has the read marks.
@@ -74,7 +76,7 @@ type movedTimeline struct {
 
 // errTaken ends the import of a timeline that has nothing in common with the stage.
 var errTaken = errors.New("it has other messages, and a history cannot go before them; " +
-	"import under another --prefix, or without --keep-times")
+	"import under another --prefix, or append the messages with --keep-times=false")
 
 // errOtherNames ends the import of a timeline before its members.
 var errOtherNames = errors.New("its senders have other names than in the files, so it gets no participants; " +
@@ -110,6 +112,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	t.repeats = repeats{past: t.past, id: t.id}
 	t.membership = membership{past: t.past, id: t.id}
 	t.spots = newLocator(t.past, t.id)
+	t.keepsTimes = t.KeepTimes
 	t.replies.Memory = replyMemory
 	t.caughtUp = map[tidemark.Principal]bool{}
 	t.was = t.compared[t.id]
@@ -162,7 +165,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 func (t *movedTimeline) taken() bool {
 	unrelated := t.found.Last > 0 && sourceOf(&t.found) == "" && t.found.Attributes[versionAttribute] == "" &&
 		!wasTrimmed(&t.found) && t.spots.least == 0
-	return t.KeepTimes && t.ours == 0 && (t.rejected > 0 || t.hasExpired && unrelated)
+	return t.keepsTimes && t.ours == 0 && (t.rejected > 0 || t.hasExpired && unrelated)
 }
 
 func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry) error {
@@ -195,6 +198,7 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 		return t.applyDeletions(ctx, batch)
 	}
 	t.hasMessages = true
+	t.keepsTimes = t.KeepTimes && batch[0].Time != tidemark.NoTime
 	defer t.Progress(len(batch))
 	batch, err := t.withoutExpired(ctx, t.withoutOldPlaceholders(batch))
 	if err != nil {
@@ -213,7 +217,7 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	if err := t.past.lookAtUsers(ctx, senders); err != nil {
 		return err
 	}
-	if t.KeepTimes {
+	if t.keepsTimes {
 		return t.continueHistory(ctx, batch)
 	}
 	return t.appendAll(ctx, batch)

@@ -34,7 +34,7 @@ func (t *movedTimeline) compare(ctx context.Context, e *staging.Entry, held *cli
 	sent := e.Time.Go()
 	// A revision may have removed the attribute with the time.
 	sameTime := sourceTime(held).Equal(sent) || held.Revision != nil && held.ClientTime.Equal(sent)
-	if t.KeepTimes && !e.Undated && !sameTime {
+	if t.keepsTimes && !e.Undated && !sameTime {
 		t.rejectForeign(e, fmt.Errorf("%s has message %q already, with the time %s, which stays without --anew",
 			t.id, e.ID, sourceTime(held).UTC().Format(time.RFC3339Nano)))
 		return nil
@@ -77,7 +77,7 @@ func (t *movedTimeline) compare(ctx context.Context, e *staging.Entry, held *cli
 	case sameWords:
 		t.remark("messages with other cards or files than before, which --update applies", 1)
 	default:
-		if !t.KeepTimes && e.Words == "" {
+		if !t.keepsTimes && e.Words == "" {
 			t.spots.disown(e.ID)
 		}
 		t.reject(e, fmt.Errorf("%s has message %q already, as number %d, with other content; "+

@@ -19,7 +19,7 @@ import (
 
 // errDeleted ends the import of a timeline.
 var errDeleted = errors.New("it was deleted in the cluster, and stays deleted; import under another --prefix, " +
-	"or with --anew --overrule, or append its messages with --overrule, and without --keep-times or --history")
+	"or with --anew --overrule, or append its messages with --overrule --keep-times=false")
 
 const (
 	// maxWarnings bounds Kept.Warnings.
@@ -78,12 +78,16 @@ type past struct {
 	c *client.Client
 	// overrule makes the files win.
 	overrule bool
+	// salvaging says that the files are of a replaced cluster, whose users may never have had an inbox in this one.
+	salvaging bool
 	// progress is called during long reads.
 	progress func()
 
 	mu        sync.Mutex
 	timelines map[tidemark.TimelineID]before
 	inboxes   map[tidemark.Principal]*departures
+	// erasures has the users that the cluster was asked about: true if it has a job that erases them.
+	erasures map[string]bool
 	// blind has the kinds of timelines that could not be looked up: true for inboxes.
 	blind map[bool]bool
 	// archived is nil until the cluster was asked whether it has archived messages.
@@ -98,7 +102,7 @@ type past struct {
 func newPast(c *client.Client, overrule bool, progress func()) *past {
 	return &past{
 		c: c, overrule: overrule, progress: progress, timelines: map[tidemark.TimelineID]before{},
-		inboxes: map[tidemark.Principal]*departures{}, blind: map[bool]bool{},
+		inboxes: map[tidemark.Principal]*departures{}, blind: map[bool]bool{}, erasures: map[string]bool{},
 	}
 }
 
@@ -122,7 +126,40 @@ func (p *past) of(id tidemark.TimelineID) before {
 }
 
 // erased reports whether lookAtUsers has found the user of a sender erased.
-func (p *past) erased(sender string) bool { return p.of(inboxOf(sender)).deleted }
+func (p *past) erased(sender string) bool {
+	return p.of(inboxOf(sender)).deleted || p.surelyErased(sender)
+}
+
+// surelyErased is erased with a better proof than a deleted inbox. For a salvage that inbox is proof enough, because
+// the text of an erased user must not return with a repair.
+func (p *past) surelyErased(sender string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.erasures[tidemark.UserOf(sender)] || (p.salvaging && p.timelines[inboxOf(sender)].deleted)
+}
+
+// askForErasure finds out whether the cluster has a job that erases the user.
+func (p *past) askForErasure(ctx context.Context, user string) error {
+	p.mu.Lock()
+	_, asked := p.erasures[user]
+	p.mu.Unlock()
+	if asked || p.overrule || tidemark.Principal(user).ValidateUser("user") != nil {
+		return nil
+	}
+	_, found, err := p.c.UserErasure(ctx, tidemark.Principal(user))
+	switch {
+	case errors.Is(err, tidemark.ErrPermissionDenied) && p.salvaging:
+		return fmt.Errorf("look for an erasure of %s: %w; grant that, or import erased users too with --overrule",
+			user, err)
+	case err != nil && !errors.Is(err, tidemark.ErrPermissionDenied) && !isTooOld(err):
+		return fmt.Errorf("look for an erasure of %s: %w", user, err)
+	}
+	p.progress()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.erasures[user] = found
+	return nil
+}
 
 func inboxOf(sender string) tidemark.TimelineID {
 	return tidemark.InboxOf(tidemark.Principal(tidemark.UserOf(sender)))
@@ -149,7 +186,13 @@ func (p *past) lookAtUsers(ctx context.Context, names []string) error {
 			inboxes = append(inboxes, inboxOf(name))
 		}
 	}
-	return p.look(ctx, true, inboxes)
+	err := p.look(ctx, true, inboxes)
+	for _, name := range names {
+		if err == nil && (p.salvaging || p.erased(name)) {
+			err = p.askForErasure(ctx, tidemark.UserOf(name))
+		}
+	}
+	return err
 }
 
 func (p *past) look(ctx context.Context, inboxes bool, ids []tidemark.TimelineID) error {

@@ -62,16 +62,15 @@ func (r *repeats) fateOf(ctx context.Context, d *tidemark.Draft, written time.Ti
 
 const beforeTheStart = "messages from before the start of a trimmed timeline"
 
-// leavesOutErased reports whether a message is of an erased user, and must not enter a timeline that the erasure has
-// searched. A new timeline gets it, with a warning: a deleted inbox is too weak a proof to lose history for good.
+// leavesOutErased reports whether a message is of an erased user, and must not enter a timeline. A deleted inbox alone
+// is too weak a proof to lose history for good, so a new timeline gets the message with a warning unless surelyErased.
 func (p *past) leavesOutErased(id tidemark.TimelineID, sender string) bool {
-	if p.of(id).last == 0 || !p.erased(sender) {
+	if !p.erased(sender) || (p.of(id).last == 0 && !p.surelyErased(sender)) {
 		p.warnOfErased(sender)
 		return false
 	}
 	p.leaveOut("messages of erased users")
-	p.warnf("%s was erased, or its inbox deleted: its messages are left out of timelines that exist",
-		tidemark.UserOf(sender))
+	p.warnf("%s was erased, or its inbox deleted: its messages are left out", tidemark.UserOf(sender))
 	return true
 }
 

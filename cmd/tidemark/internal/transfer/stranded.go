@@ -35,6 +35,8 @@ type stranded struct {
 	c       *client.Client
 	w       *exchange.Writer
 	summary Exported
+	// shared is a SeqID up to which both sites are known to have the same entries in the current timeline.
+	shared tidemark.SeqID
 }
 
 // RunStranded writes what an old store has and the cluster lacks: the entries of each timeline after the last digest
@@ -100,6 +102,7 @@ func (s *stranded) heads() iter.Seq2[tidemark.Head, error] {
 
 // timeline writes the entries of one timeline. listed is the cluster's head, if it has the same id.
 func (s *stranded) timeline(ctx context.Context, head *tidemark.Head, listed client.Timeline) (err error) {
+	s.shared = 0
 	if head.First > head.Last || listed.ID == head.Timeline && listed.Digest == head.Digest {
 		return nil
 	}
@@ -123,24 +126,22 @@ func (s *stranded) timeline(ctx context.Context, head *tidemark.Head, listed cli
 	if first > head.Last {
 		return errOldArchive
 	}
-	previous, err := s.write(ctx, head.Timeline, first)
-	if err != nil || compared {
+	follows, err := s.write(ctx, head.Timeline, first, &listed)
+	if err != nil || compared || follows {
 		return err
 	}
-	if compared, err = s.shares(ctx, &listed, first-1, previous); err == nil && !compared {
-		return errOldArchive
-	}
-	return err
+	return errOldArchive
 }
 
 // shares reports whether the cluster has the same entries up to a SeqID, or has trimmed that SeqID.
 func (s *stranded) shares(
 	ctx context.Context, listed *client.Timeline, seq tidemark.SeqID, digest tidemark.Digest,
 ) (bool, error) {
-	if seq < listed.First || seq > listed.Last {
-		return seq < listed.First, nil
+	if first := max(listed.First, 1); seq < first || seq > listed.Last {
+		return seq < first, nil
 	}
 	equal, err := s.c.LastEqual(ctx, listed.ID, []client.Digest{{SeqID: seq, Digest: digest}})
+	s.shared = max(s.shared, equal)
 	return equal == seq, err
 }
 
@@ -170,33 +171,66 @@ func (s *stranded) firstStranded(
 	return first, compared, nil
 }
 
-// write writes the entries from a SeqID on, and returns the digest before them.
+// write writes the entries from a SeqID on, and reports whether the cluster shares the entry before them.
 func (s *stranded) write(
-	ctx context.Context, id tidemark.TimelineID, first tidemark.SeqID,
-) (previous tidemark.Digest, err error) {
+	ctx context.Context, id tidemark.TimelineID, first tidemark.SeqID, listed *client.Timeline,
+) (follows bool, err error) {
 	for from, more := first, true; more && ctx.Err() == nil; {
 		page, err := s.old.Read(query.Range{Timeline: id, Seq: from, Limit: strandedPage, MaxBytes: strandedPageBytes})
 		if _, archived := errors.AsType[*query.ArchivedError](err); archived {
-			return previous, errOldArchive
+			return follows, errOldArchive
 		}
 		if err != nil {
-			return previous, err
+			return follows, err
 		}
 		if from == first {
-			previous = page.PreviousDigest
+			if follows, err = s.shares(ctx, listed, first-1, page.PreviousDigest); err != nil {
+				return follows, err
+			}
 		}
 		for i := range page.Messages {
 			m := &page.Messages[i]
 			if from = m.SeqID + 1; m.Source != nil {
 				continue
 			}
-			if err := s.w.Write(m); err != nil {
-				return previous, err
+			if err := s.writeEntry(ctx, m); err != nil {
+				return follows, err
 			}
 			s.summary.Messages++
 		}
 		more = page.More
 		s.progress()
 	}
-	return previous, ctx.Err()
+	return follows, ctx.Err()
+}
+
+// writeEntry marks an entry as salvaged, and gives a revision entry the id of its message.
+func (s *stranded) writeEntry(ctx context.Context, m *tidemark.Message) error {
+	record := exchange.FromMessage(m)
+	record.Salvaged = true
+	if r := m.Revises; r != nil && !r.Compacted {
+		target, _, err := s.old.Get(m.Timeline, r.SeqID)
+		if _, archived := errors.AsType[*query.ArchivedError](err); archived || isAbsent(err) {
+			target.ID, err = s.sharedID(ctx, m.Timeline, r.SeqID)
+		}
+		if err != nil {
+			return err
+		}
+		record.Revises.MessageID = string(target.ID)
+	}
+	return s.w.WriteRecord(&record)
+}
+
+// sharedID returns the id of the cluster's message with a SeqID, or "" unless both sites have had that message.
+func (s *stranded) sharedID(
+	ctx context.Context, id tidemark.TimelineID, seq tidemark.SeqID,
+) (tidemark.MessageID, error) {
+	if seq > s.shared {
+		return "", nil
+	}
+	held, err := s.c.Get(ctx, id, seq)
+	if isAbsent(err) {
+		return "", nil
+	}
+	return held.ID, err
 }

@@ -35,7 +35,7 @@ func (p *past) knowsTerms(ctx context.Context) (bool, error) {
 	defer p.mu.Unlock()
 	if p.terms == nil {
 		switch err := probeTerms(ctx, p.c); {
-		case errors.Is(err, tidemark.ErrUpgradeIncomplete), status.Code(err) == codes.Unimplemented:
+		case isTooOld(err):
 			p.terms = new(false)
 		case err == nil:
 			p.terms = new(true)
@@ -44,6 +44,11 @@ func (p *past) knowsTerms(ctx context.Context) (bool, error) {
 		}
 	}
 	return *p.terms, nil
+}
+
+// isTooOld reports whether the cluster does not know a call.
+func isTooOld(err error) bool {
+	return errors.Is(err, tidemark.ErrUpgradeIncomplete) || status.Code(err) == codes.Unimplemented
 }
 
 // probeTerms makes a call that needs that level. A refusal says nothing of it, but anybody may list its own threads.
@@ -88,8 +93,15 @@ func expiryOf(at tidemark.Time) time.Time {
 // withoutExpiredText redacts an entry of a history whose expiry has passed, so its text enters no log or backup again.
 // The cluster then adds the entry of the expiry.
 func withoutExpiredText(m *tidemark.Message, now time.Time) {
+	if m.ExpiresAt != 0 && !m.ExpiresAt.Go().After(now) {
+		withoutText(m)
+	}
+}
+
+// withoutText redacts an entry of a history. Its digest stays valid.
+func withoutText(m *tidemark.Message) {
 	switch {
-	case m.ExpiresAt == 0 || m.ExpiresAt.Go().After(now), m.Revision != nil && m.Revision.Redacted:
+	case m.Revision != nil && m.Revision.Redacted:
 		return
 	case m.Revises != nil:
 		if m.Revises.Redacted || m.Revises.Gone || m.Revises.Compacted {

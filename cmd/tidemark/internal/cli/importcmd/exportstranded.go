@@ -18,7 +18,8 @@ const onlyInHelp = `
 With --only-in, write only the entries that a stopped node has and the cluster lacks, as after the
 promotion of a standby or a restore. The command compares digests, leaves out what the cluster has
 deleted or trimmed, and changes nothing. It writes some files to $TMPDIR. "tidemark import" appends
-the messages under new SeqIds, and skips those that were sent again.`
+the messages under new SeqIds, and skips those that were sent again and those of erased users. It repeats
+the old cluster's redactions, edits and removals of participants.`
 
 // exportStranded is export --only-in.
 func exportStranded(ctx context.Context, a *kit.App, run *transfer.Export, dataDir, name string) error {
@@ -62,7 +63,7 @@ func exportStranded(ctx context.Context, a *kit.App, run *transfer.Export, dataD
 	toErr.Out = a.Err
 	return errors.Join(err, toErr.PrintOne(exportDocumentOf(summary), func(t *kit.Table) {
 		t.Row(fmt.Sprintf("exported %s that only %s has", kit.Counted(summary.Messages, "message"), dataDir))
-		t.Row("left out: cursors, participants, settings, deletions and trims of the old cluster")
+		t.Row("left out: cursors, joins, settings, deletions and trims of the old cluster")
 		for _, timeline := range summary.Deleted {
 			t.Row(fmt.Sprintf("%s is left out: the cluster has deleted it", timeline))
 		}

@@ -70,23 +70,27 @@ const importHelp = `Import messages from files: JSON Lines as export writes them
 content, and "-" is standard input. It is safe to repeat an import: messages that exist already count
 as duplicates. What was removed, changed, deleted or erased in the cluster since stays so, and is named.
 
-With --keep-times, messages keep their dates. The command sorts and numbers each timeline, in
-temporary files if need be, and marks the history as read for the participants. A history cannot go
-before messages that a timeline has already. With --keep-times, --from, --map or --prefix, the
-command checks all lines before it imports any, and counts what it leaves out.
+The import keeps what its files have. An export keeps its history, as with --history. Other messages
+with times keep their dates, as with --keep-times. Messages without times are appended, and so is a file
+of "export --only-in", whose redactions, edits and removals of participants are repeated.
+
+To keep dates, the command sorts and numbers each timeline, in temporary files if need be, and marks
+the history as read for the participants. A history cannot go before messages that a timeline has
+already. With times, --from, --map or --prefix, the command checks all lines before it imports any,
+and counts what it leaves out.
 
 --user-prefix and --user-map give the users the names with which they sign in. A later import with
 --update applies what the source has changed since, and --anew replaces an import that went wrong.
 
-With --history, messages keep the SeqIds, server times, edits and redactions of an export. Each
+The messages of an export keep their SeqIds, server times, edits and redactions. Each
 timeline must be new, or hold the same messages so far; the import compares digests. It leaves out
 inboxes. A timeline that cannot be imported does not stop the others. At the end the command lists
 everything that it left out or could not import.
 
-Without either, messages are appended in the order of their lines, and get new SeqIds and server
-times. Edited messages are imported in their current form, and redacted ones are left out.
+--keep-times=false appends the messages of any file in the order of their lines, with new SeqIds and
+server times. Edited messages are imported in their current form, and redacted ones are left out.
 
-An import of JSON Lines alone stops at the first line that is invalid or rejected, and names it. The
+An import that appends JSON Lines stops at the first line that is invalid or rejected, and names it. The
 lines before it are imported. When the cluster rejects a line, later lines may be in flight already.
 They are imported too, and the error counts them; --in-flight 1 rules that out. Every import stops if
 no message is acknowledged for --timeout.`
@@ -98,23 +102,15 @@ func importCommand(a *kit.App) *cobra.Command {
 		Short: "Import messages from files",
 		Long:  importHelp,
 		Example: `  tidemark import messages.jsonl.gz
-  tidemark import --from csv messages.csv --map timeline=room_id,body=text --keep-times --dry-run
-  tidemark import --from slack export.zip --keep-times --user-prefix user: --user-map users.csv
-  tidemark export | tidemark import --history - --endpoints 10.1.0.1:7400`,
+  tidemark import --from csv messages.csv --map timeline=room_id,body=text --dry-run
+  tidemark import --from slack export.zip --user-prefix user: --user-map users.csv
+  tidemark export | tidemark import - --endpoints 10.1.0.1:7400`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, names []string) error {
 			if err := f.check(cmd.Flags(), names); err != nil {
 				return err
 			}
-			switch {
-			case f.history && f.dryRun:
-				return checkHistory(cmd.Context(), a, names, &f)
-			case f.history:
-				return runImport(cmd.Context(), a, names, &f, importHistory(&f.run))
-			case f.staged():
-				return runMove(cmd.Context(), a, names, &f)
-			}
-			return runImport(cmd.Context(), a, names, &f, appendAll(a, &f.run))
+			return importAll(cmd.Context(), a, names, &f)
 		},
 	}
 	f.define(cmd.Flags())
@@ -127,7 +123,7 @@ type importFunc func(ctx context.Context, c *client.Client, lines *exchange.Read
 	imported func(messages int), rejected func(*exchange.LineError)) (transfer.Summary, error)
 
 // appendAll appends the messages, with new SeqIds.
-func appendAll(a *kit.App, run *transfer.Import) importFunc {
+func appendAll(run *transfer.Import) importFunc {
 	return func(ctx context.Context, c *client.Client, lines *exchange.Reader,
 		imported func(int), rejected func(*exchange.LineError)) (transfer.Summary, error) {
 		run.Acknowledged = func(*client.AppendResult) error {
@@ -135,13 +131,6 @@ func appendAll(a *kit.App, run *transfer.Import) importFunc {
 			return nil
 		}
 		run.Rejected = rejected
-		run.Renumbered = func() {
-			fmt.Fprintln(a.Err, "tidemark: the lines have SeqIds, and the messages get new ones; --history keeps them")
-		}
-		run.Redated = func() {
-			a.Warnf("the lines have a server_time, which is not kept: the messages get the time of the import; " +
-				"--keep-times keeps it")
-		}
 		return run.Run(ctx, c, lines)
 	}
 }
@@ -209,7 +198,9 @@ func incomplete(names []string, s transfer.Summary) error {
 }
 
 func openLines(a *kit.App, name string, f *importFlags) (lines *exchange.Reader, err error) {
-	if name == exchange.Stdin {
+	if pipe := f.pipes[name]; pipe != nil {
+		lines = exchange.NewReader(pipe)
+	} else if name == exchange.Stdin {
 		lines = exchange.NewReader(a.In)
 	} else if lines, err = exchange.Open(name); err != nil {
 		return nil, err
@@ -328,10 +319,9 @@ trimmed since then, the command reports where the timeline begins now. It verifi
 The file appears under its name only when it is complete. The summary goes to standard error.
 A timeline that needs a damaged object of the archive is named and left out, and the command then fails.
 
-An export has participants, timers and lifetimes, but no cursors, recipient sets, other attributes of
-timelines, policies or blocks. With --dialogs it also has what each user has read, cleared, hidden, muted,
-pinned and followed. That needs the verb ack-any. Without it, an import brings back what users have
-deleted for themselves.` + onlyInHelp,
+An export has messages, participants, settings, attributes, cursors, dialogs, recipient sets and blocks,
+and no policies, grants or keys. It needs the verbs read, ack-any and recipients on the timelines, and
+backup for the blocks. With --prefix, it has the blocks of the participants of those timelines.` + onlyInHelp,
 		Example: `  tidemark export messages.jsonl.gz
   tidemark export --prefix conv/ > conversations.jsonl
   tidemark export --only-in /var/lib/tidemark/data.old lost.jsonl`,
@@ -342,6 +332,7 @@ deleted for themselves.` + onlyInHelp,
 				name = args[0]
 			}
 			if cmd.Flags().Changed("only-in") {
+				run.Dialogs = run.Dialogs && cmd.Flags().Changed("dialogs")
 				return exportStranded(cmd.Context(), a, &run, onlyIn, name)
 			}
 			return runExport(cmd.Context(), a, &run, name)
@@ -349,7 +340,8 @@ deleted for themselves.` + onlyInHelp,
 	}
 	cmd.Flags().StringVar(&run.Prefix, "prefix", "", kit.PrefixUsage)
 	cmd.Flags().StringVar(&onlyIn, "only-in", "", "export only what the stopped node in this `directory` has")
-	cmd.Flags().BoolVar(&run.Dialogs, "dialogs", false, "add the marks and settings of each user in each conversation")
+	cmd.Flags().BoolVar(&run.Dialogs, "dialogs", true,
+		"include what users have read and cleared, and cursors, attributes, recipient sets and blocks")
 	return cmd
 }
 
@@ -409,6 +401,9 @@ func runExport(ctx context.Context, a *kit.App, run *transfer.Export, name strin
 	if bar != nil {
 		bar.Close()
 	}
+	if errors.Is(err, tidemark.ErrPermissionDenied) && run.Dialogs {
+		err = fmt.Errorf("%w; grant that, or export only messages and participants with --dialogs=false", err)
+	}
 	if err != nil && len(summary.Damaged) == 0 {
 		return errors.Join(err, w.Abort())
 	}
@@ -418,10 +413,10 @@ func runExport(ctx context.Context, a *kit.App, run *transfer.Export, name strin
 	if run.Prefix == "" && name != exchange.Stdin && isTimeline(ctx, c, name) {
 		a.Warnf("the file %q has all timelines; to export only the timeline of that name, give --prefix %[1]s", name)
 	}
-	return errors.Join(err, printExported(a, summary, run.Dialogs))
+	return errors.Join(err, printExported(a, summary))
 }
 
-func printExported(a *kit.App, summary transfer.Exported, withDialogs bool) error {
+func printExported(a *kit.App, summary transfer.Exported) error {
 	// The messages may have gone to standard output, even with a file name such as /dev/stdout.
 	toErr := *a
 	toErr.Out = a.Err
@@ -431,14 +426,13 @@ func printExported(a *kit.App, summary transfer.Exported, withDialogs bool) erro
 		if summary.Participants > 0 {
 			t.Row("exported " + kit.Counted(summary.Participants, "participant"))
 		}
-		leftOut := "left out: cursors, recipient sets, attributes of timelines but for timers and lifetimes, " +
-			"policies, blocks"
-		if withDialogs {
+		if summary.Dialogs > 0 {
 			t.Row("exported " + kit.Counted(summary.Dialogs, "dialog"))
-		} else {
-			leftOut += ", dialogs but for their mutes"
 		}
-		t.Row(leftOut)
+		if summary.WithoutDialogs {
+			t.Row("left out: dialogs but for their mutes, cursors, recipient sets, blocks, " +
+				"attributes of timelines but for timers and lifetimes")
+		}
 		for _, trimmed := range summary.Trimmed {
 			t.Row(fmt.Sprintf("%s was trimmed during the export: it begins with message %d",
 				trimmed.Timeline, trimmed.First))

@@ -2,6 +2,7 @@ package importcmd
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -29,13 +30,18 @@ type importFlags struct {
 	users                      staging.Users
 	pairs, roles               []string
 	table                      rows.Options
+	// These say that a flag decides, and not the files. --update and --anew give the times too.
+	historyGiven, timesGiven, inFlightGiven bool
+	// pipes has the inputs that were opened already.
+	pipes map[string]io.Reader
 }
 
 func (f *importFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.from, "from", "jsonl",
 		"`format` of the files: jsonl, csv (also TSV), slack, telegram or mattermost")
-	flags.BoolVar(&f.keepTimes, "keep-times", false, "keep the dates, and sort and number each timeline")
-	flags.BoolVar(&f.history, "history", false, "keep the SeqIds and server times of an export")
+	flags.BoolVar(&f.keepTimes, "keep-times", false,
+		"keep the dates, and sort each timeline; the default for messages with times, which =false appends")
+	flags.BoolVar(&f.history, "history", false, "keep the SeqIds and server times; the default for an export")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "report every bad line, without contacting the cluster")
 	flags.StringVar(&f.prefix, "prefix", "",
 		"`text` to put before the id of each timeline; conv/ for slack, telegram and mattermost")
@@ -67,8 +73,12 @@ func (f *importFlags) define(flags *pflag.FlagSet) {
 
 // staged reports whether the import reads all files before it sends anything.
 func (f *importFlags) staged() bool {
-	return f.from != "jsonl" || f.keepTimes || f.dryRun || f.prefix != "" || len(f.pairs) > 0 ||
-		f.users.Prefix != "" || f.userMap != ""
+	return f.from != "jsonl" || f.keepTimes || f.dryRun || len(f.pairs) > 0 || f.renames()
+}
+
+// renames reports whether timelines or users get other names, and thereby other digests.
+func (f *importFlags) renames() bool {
+	return f.prefix != "" || f.users.Prefix != "" || f.userMap != ""
 }
 
 func (f *importFlags) fromChat() bool { return f.from != "jsonl" && f.from != "csv" }
@@ -86,12 +96,19 @@ func (f *importFlags) check(flags *pflag.FlagSet, names []string) error {
 	if i := slices.Index(names, exchange.Stdin); i >= 0 && slices.Contains(names[i+1:], exchange.Stdin) {
 		return exit.Usagef(`"-" is standard input, which can be read only once`)
 	}
+	f.historyGiven, f.inFlightGiven = flags.Changed("history"), flags.Changed("in-flight")
+	f.timesGiven = flags.Changed("keep-times")
+	if (f.update || f.anew) && !f.timesGiven {
+		f.keepTimes, f.timesGiven = true, true
+	}
 	for _, rule := range []struct {
 		holds   bool
 		what    string
 		without []string
 	}{
-		{f.history, "--history", []string{"in-flight", "keep-times", "prefix", "map", "user-prefix", "user-map"}},
+		{f.history, "--history", []string{
+			"in-flight", "keep-times", "prefix", "map", "user-prefix", "user-map", "update", "anew",
+		}},
 		{f.anew, "--anew", []string{"update"}},
 		{f.prune, "--prune", []string{"skip-invalid"}},
 		{f.from != "telegram" && f.from != "mattermost", "--from " + f.from, []string{"file-prefix"}},
@@ -113,7 +130,7 @@ func (f *importFlags) check(flags *pflag.FlagSet, names []string) error {
 		return exit.Usagef("--prune needs --update")
 	}
 	if (f.update || f.anew) && !f.keepTimes {
-		return exit.Usagef("--update and --anew need --keep-times")
+		return exit.Usagef("--update and --anew go without --keep-times=false")
 	}
 	if err := f.completeTable(); err != nil {
 		return err

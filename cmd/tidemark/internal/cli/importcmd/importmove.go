@@ -33,9 +33,6 @@ func runMove(ctx context.Context, a *kit.App, names []string, f *importFlags) er
 		return fmt.Errorf("%w (nothing was imported)", err)
 	}
 	defer stage.Close()
-	if !f.keepTimes && stage.First != tidemark.NoTime {
-		a.Warnf("without --keep-times the messages are appended like new ones: dated today, unread, and seen by hooks")
-	}
 	if f.dryRun {
 		return printDryRun(a, &stage.Totals)
 	}
@@ -93,6 +90,7 @@ func stageFiles(ctx context.Context, a *kit.App, names []string, f *importFlags)
 	})
 	options := staging.Options{
 		Prefix: f.prefix, Users: f.users, FilePrefix: f.filePrefix, ByTime: f.keepTimes || f.fromChat(),
+		TakesUndated: !f.timesGiven,
 	}
 	options.Staged = func() { bar.Add(1) }
 	options.Bad = func(bad *staging.Error) error {
@@ -108,8 +106,13 @@ func stageFiles(ctx context.Context, a *kit.App, names []string, f *importFlags)
 	}
 	stage := staging.New(ctx, options)
 	for i := 0; i < len(names) && err == nil; i++ {
+		name, stdin := names[i], a.In
+		if pipe := f.pipes[name]; pipe != nil {
+			name, stdin = exchange.Stdin, pipe
+		}
 		var in *staging.Input
-		if in, err = staging.Open(names[i], a.In, &read); err == nil {
+		if in, err = staging.Open(name, stdin, &read); err == nil {
+			in.Name = names[i]
 			err = errors.Join(staging.InFile(in.Name, f.read(stage, in)), in.Close())
 		}
 	}

@@ -20,7 +20,7 @@ func blocksCommand(a *kit.App) *cobra.Command {
 		Use:        "blocks USER",
 		SuggestFor: []string{"unblock", "ignore"},
 		Short:      "List or change whom a user has blocked",
-		Long: `List the users that a user has blocked. Only that user may do so, and no admin.
+		Long: `List the users that a user has blocked. Another caller than that user needs the verb backup.
 
 With --block or --unblock, change up to 100 of them instead, all or none. A user can block 1,000. Another
 caller needs the verb append-as on settings/USER for that. It is safe to repeat a change.`,

@@ -1,0 +1,187 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/internal/exchange"
+)
+
+// importPrefix begins the attributes that imports write.
+const importPrefix = "tidemark.import."
+
+// state collects what follows the participants of a timeline, as it is now, and returns the number of dialogs.
+func (e *Export) state(ctx context.Context, c *client.Client, lines *spool, head client.Timeline) (int, error) {
+	if !e.Dialogs || head.ID.Reserved() {
+		return 0, nil
+	}
+	if !head.ID.HasDialogs() {
+		owner := strings.Split(string(head.ID), "/")[1] // of an inbox, or of settings
+		if err := e.noteUser(ctx, c, tidemark.Principal(owner)); err != nil {
+			return 0, err
+		}
+	}
+	if strings.HasPrefix(string(head.ID), tidemark.InboxPrefix) {
+		return 0, nil
+	}
+	// Without ack-any, lists leave out what is private, and do not fail.
+	const needed = tidemark.VerbAckAny | tidemark.VerbRecipients
+	if verbs, err := c.Access().Can(ctx, "", head.ID); err != nil {
+		return 0, err
+	} else if !verbs.Has(needed) {
+		return 0, fmt.Errorf("%w: its dialogs, cursors and recipients need the verbs %v",
+			tidemark.ErrPermissionDenied, needed&^verbs)
+	}
+	participants, err := participantsOf(ctx, c, head.ID)
+	if err != nil {
+		return 0, err
+	}
+	if err := exportOwnState(ctx, c, lines, &head, participants); err != nil {
+		return 0, err
+	}
+	users, err := exportCursors(ctx, c, lines, &head, participants)
+	if err != nil || !head.ID.HasDialogs() {
+		return 0, err
+	}
+	for _, user := range users {
+		if participants[user] || e.Prefix == "" {
+			if err := e.noteUser(ctx, c, user); err != nil {
+				return 0, err
+			}
+		}
+	}
+	return e.dialogs(ctx, c, lines, head, users)
+}
+
+type userSet = map[tidemark.Principal]bool
+
+func participantsOf(ctx context.Context, c *client.Client, id tidemark.TimelineID) (userSet, error) {
+	users := userSet{}
+	if !id.HasDialogs() {
+		return users, nil
+	}
+	for p, err := range c.Participants(ctx, id, client.Session()) {
+		if err != nil {
+			return nil, err
+		}
+		users[p.User] = true
+	}
+	return users, nil
+}
+
+// ownState returns the attributes that belong into a line, and the recipients that are not there for participants.
+func ownState(
+	ctx context.Context, c *client.Client, head *client.Timeline, participants userSet,
+) (state exchange.State, err error) {
+	state.TimelineAttributes = maps.Clone(head.Attributes)
+	maps.DeleteFunc(state.TimelineAttributes, func(key, _ string) bool {
+		// The other marks of imports describe what has happened in this cluster.
+		travels := key == sourceAttribute || key == startAttribute || key == prunedAttribute
+		return key == tidemark.TimerAttribute || key == tidemark.LifetimeAttribute ||
+			(strings.HasPrefix(key, importPrefix) && !travels)
+	})
+	var settings tidemark.Conversation
+	if len(participants) > 0 {
+		if settings, err = c.Conversation(ctx, head.ID, client.Session()); err != nil {
+			return state, err
+		}
+	}
+	for recipient, err := range c.Recipients(ctx, head.ID, client.Session()) {
+		if err != nil {
+			return state, err
+		}
+		owner, isInbox := strings.CutPrefix(string(recipient), tidemark.InboxPrefix)
+		if !isInbox || !participants[tidemark.Principal(owner)] || settings.WithoutFanOut {
+			state.Recipients = append(state.Recipients, recipient)
+		}
+	}
+	return state, nil
+}
+
+func exportOwnState(
+	ctx context.Context, c *client.Client, lines *spool, head *client.Timeline, participants userSet,
+) error {
+	state, err := ownState(ctx, c, head, participants)
+	add := func(state exchange.State) {
+		if err == nil {
+			err = lines.add(&exchange.Record{Timeline: string(head.ID), State: state})
+		}
+	}
+	if len(state.TimelineAttributes) > 0 {
+		add(exchange.State{TimelineAttributes: state.TimelineAttributes})
+	}
+	for some := range slices.Chunk(state.Recipients, tidemark.MaxRecipientChanges) {
+		add(exchange.State{Recipients: some})
+	}
+	return err
+}
+
+// exportCursors collects the cursors, as far as no dialog says the same. It returns the users who may have a dialog,
+// in byte order.
+func exportCursors(
+	ctx context.Context, c *client.Client, lines *spool, head *client.Timeline, participants userSet,
+) ([]tidemark.Principal, error) {
+	users := maps.Clone(participants)
+	for cursor, err := range c.TimelineCursors(ctx, head.ID, client.Session()) {
+		if err != nil {
+			return nil, err
+		}
+		user := tidemark.Principal(tidemark.UserOf(string(cursor.Reader)))
+		if user.ValidateUser("user") == nil {
+			users[user] = true
+		}
+		line := exchange.Cursor{
+			Reader: string(cursor.Reader), Outsider: !participants[user],
+			Delivered: exchange.Uint64(min(cursor.Delivered, head.Last)),
+		}
+		if line.Outsider {
+			line.Read = exchange.Uint64(min(cursor.Read, head.Last))
+			line.Floor = exchange.Uint64(min(cursor.Floor, head.Last+1))
+		} else if line.Delivered == 0 || (line.Reader == string(user) && cursor.Delivered == cursor.Read) {
+			continue
+		}
+		record := exchange.Record{Timeline: string(head.ID), State: exchange.State{Cursor: &line}}
+		if err := lines.add(&record); err != nil {
+			return nil, err
+		}
+	}
+	return slices.Sorted(maps.Keys(users)), nil
+}
+
+// noteUser remembers a user for blocks. It tries the first one at once, so that a missing right shows early.
+func (e *Export) noteUser(ctx context.Context, c *client.Client, user tidemark.Principal) (err error) {
+	if e.users[user] = true; !e.triedBlocks && user.ValidateUser("user") == nil {
+		e.triedBlocks = true
+		_, err = c.ListBlocks(ctx, user, client.Session())
+	}
+	return err
+}
+
+// blocks writes those of the users that the export has met. No call lists the users who have blocked somebody.
+func (e *Export) blocks(ctx context.Context, c *client.Client, w *exchange.Writer) error {
+	for _, user := range slices.Sorted(maps.Keys(e.users)) {
+		if user.ValidateUser("user") != nil {
+			continue
+		}
+		blocks, err := c.ListBlocks(ctx, user, client.Session())
+		if err != nil {
+			return fmt.Errorf("export the blocks of %s: %w", user, err)
+		}
+		for some := range slices.Chunk(blocks.Users, tidemark.MaxBlockChanges) {
+			line := exchange.Record{Timeline: tidemark.SettingsPrefix + string(user)}
+			line.Blocks = some
+			if err := w.WriteRecord(&line); err != nil {
+				return err
+			}
+		}
+		if e.Written != nil {
+			e.Written()
+		}
+	}
+	return nil
+}
