@@ -1,6 +1,9 @@
 package fsm
 
-import "tidemark"
+import (
+	"tidemark"
+	"tidemark/internal/query"
+)
 
 // ack applies one Ack. It checks all items before it writes a cursor. If an item fails, it writes
 // none, or in a partial Ack those of the other items.
@@ -51,12 +54,12 @@ func (t *transition) acknowledgeable(
 	if err != nil {
 		return head, err
 	}
-	limited, err := t.needsParticipant(item.Timeline, string(reader), item.Participant, item.AsUser)
+	limited, err := t.needsParticipant(item.Timeline, string(reader), item.Participant, item.Binding)
 	if err != nil {
 		return head, err
 	}
 	if limited {
-		item.BoundCursors = item.BoundCursors || item.AsUser
+		item.BoundCursors = item.BoundCursors || item.Binding == query.InConversations
 		switch p, err := t.participant(&head, exists, string(reader)); {
 		case err != nil:
 			return head, err

@@ -43,16 +43,14 @@ func (t *transition) bindAppend(a *Append) error {
 	return nil
 }
 
-// needsParticipant reports whether a reader must take part in a timeline to change its cursor there. That holds for a
-// former participant with any rights of the caller, because a new cursor would give that user a dialog again.
-func (t *transition) needsParticipant(id tidemark.TimelineID, reader string, marked, asUser bool) (bool, error) {
-	switch {
-	case marked || t.batch.Level() < LevelViews:
+// needsParticipant reports whether a reader must take part in a timeline to change its cursor there.
+func (t *transition) needsParticipant(
+	id tidemark.TimelineID, reader string, marked bool, binding query.Binding,
+) (bool, error) {
+	if marked || binding == query.Whole {
 		return marked, nil
-	case asUser:
-		return t.limits(id, reader, query.InConversations)
 	}
-	return t.limits(id, reader, query.IfKnown)
+	return t.limits(id, reader, binding)
 }
 
 // refusalOf returns the error for a user whose role does not allow a write. needs names the verbs that would allow it to

@@ -17,6 +17,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm/fsmpb"
+	"tidemark/internal/query"
 )
 
 func seq(n uint64) *tidemark.SeqID {
@@ -131,9 +132,9 @@ var (
 		Grant:  tidemark.Grant{Subject: "role:everyone", Verbs: tidemark.VerbRead, Scope: "conv/", Participants: true},
 	}}
 	appendAsUser = Append{Draft: fannedAppend.Draft, AsUser: true}
-	ackAsUser    = Ack{Reader: "bob", Items: []AckItem{{Timeline: "conv/1", Read: seq(3), AsUser: true}}}
+	ackAsUser    = Ack{Reader: "bob", Items: []AckItem{{Timeline: "conv/1", Read: seq(3), Binding: query.InConversations}}}
 	recallAsUser = Revise{Draft: someRecall.Draft, SeqID: 301, Redact: true, AsUser: true}
-	dialogAsUser = UpdateDialogs{User: "bob", Items: []DialogItem{{AsUser: true}}}
+	dialogAsUser = UpdateDialogs{User: "bob", Items: []DialogItem{{Binding: query.InConversations}}}
 	grantAsUser  = ChangeAccess{AccessChange: tidemark.AccessChange{
 		Action: tidemark.GrantVerbs, Grant: tidemark.Grant{Subject: "frontend", Verbs: tidemark.VerbRead, AsUser: true},
 	}}

@@ -1,6 +1,9 @@
 package fsm
 
-import "tidemark"
+import (
+	"tidemark"
+	"tidemark/internal/query"
+)
 
 // Append appends one message to a timeline, and creates the timeline if it does not exist. Its
 // result is an AppendResult.
@@ -56,8 +59,9 @@ type AckItem struct {
 	Floor *tidemark.SeqID
 	// Participant fails the item unless the reader's user is a participant. It needs LevelParticipants.
 	Participant bool
-	// AsUser sets Participant and BoundCursors if the timeline is a conversation. It needs LevelViews.
-	AsUser bool
+	// Binding has the same effect as Participant where it depends on the participation of the reader's user. In a
+	// conversation, query.InConversations also sets BoundCursors. It needs LevelViews.
+	Binding query.Binding
 	// BoundCursors has a new cursor displace another if the user has too many devices. It needs LevelDeviceCursors.
 	BoundCursors bool
 	// MainRead, unless it is 0, raises the read mark but leaves the replies in collapsed threads unread. It needs

@@ -92,7 +92,7 @@ func (t clearing) plan(user tidemark.Principal, item *DialogItem) (p dialogPlan,
 	if present, err := t.batch.Participant(&p.head, user); err != nil || present.Role != 0 {
 		return p, err
 	}
-	limited, err := t.needsParticipant(item.Timeline, string(user), item.Participant, item.AsUser)
+	limited, err := t.needsParticipant(item.Timeline, string(user), item.Participant, item.Binding)
 	if err != nil {
 		return p, err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/coder"
+	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )
@@ -38,8 +39,8 @@ type DialogItem struct {
 	tidemark.DialogUpdate
 	// Participant fails the item unless the user is a participant.
 	Participant bool
-	// AsUser does that only if the timeline is a conversation. It needs LevelViews.
-	AsUser bool
+	// Binding does that where it depends on the user's participation. It needs LevelViews.
+	Binding query.Binding
 }
 
 // TendDialogs does a bounded step of the leader's work on dialogs. It needs LevelDialogs. Its result is a NoopResult,
@@ -87,7 +88,7 @@ func (u *UpdateDialogs) fields(c *coder.Coder) {
 			coder.Number(c, 1, root)
 		}
 		coder.Number(c, 17, &item.RemovedBefore)
-		coder.Flag(c, 18, &item.AsUser)
+		coder.Number(c, 18, &item.Binding)
 	}
 	coder.Flag(c, 3, &u.Partial)
 }
@@ -163,7 +164,7 @@ func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p di
 		return p, err
 	}
 	marks := AckItem{Timeline: item.Timeline, Read: &item.Read, Floor: &item.Floor, Participant: item.Participant}
-	marks.MainRead, marks.AsUser = item.MainRead, item.AsUser
+	marks.MainRead, marks.Binding = item.MainRead, item.Binding
 	if p.head, err = t.acknowledgeable(tidemark.ReaderID(user), &marks, whole); err != nil {
 		return p, err
 	}

@@ -281,7 +281,7 @@ func (a *Ack) fields(c *coder.Coder) {
 		coder.Flag(c, 5, &item.Participant)
 		coder.Flag(c, 6, &item.BoundCursors)
 		coder.Number(c, 7, &item.MainRead)
-		coder.Flag(c, 8, &item.AsUser)
+		coder.Number(c, 8, &item.Binding)
 	}
 	coder.Flag(c, 3, &a.Rewind)
 	coder.Flag(c, 4, &a.Partial)

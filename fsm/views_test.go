@@ -23,6 +23,10 @@ func forUser(sender string, timeline, id string) Append {
 	return a
 }
 
+func boundRead(reader tidemark.ReaderID, id tidemark.TimelineID, binding query.Binding) Ack {
+	return Ack{Reader: reader, Items: []AckItem{{Timeline: id, Read: seq(1), Binding: binding}}}
+}
+
 // withRemovals has Ann in conv/1 from the start, Dave from its second message on, and Bob until then. conv/2 was Ann's,
 // and is deleted. room/1 never had participants.
 func withRemovals(t *testing.T, level uint32) *bench {
@@ -97,10 +101,10 @@ func TestARemovalOfAnEarlierLevelCounts(t *testing.T) {
 	t.Parallel()
 	b := withRemovals(t, LevelViews-1)
 	b.wantViews(query.IfKnown, "conv/1", "1 2 denied 1 1")
-	ack := Ack{Reader: "bob", Items: []AckItem{{Timeline: "conv/1", Read: seq(1)}}}
-	b.wantOutcome(ack, nil) // as an old log entry has done
+	b.wantOutcome(boundRead("bob", "conv/1", query.Whole), nil) // as an old log entry has done
 	b.next(RaiseLevel{Level: LevelViews}.Encode())
-	b.wantOutcome(ack, tidemark.ErrPermissionDenied)
+	b.wantOutcome(boundRead("bob", "conv/1", query.IfKnown), tidemark.ErrPermissionDenied)
+	b.wantOutcome(boundRead("indexer", "conv/1", query.IfKnown), nil)
 	scope := query.DialogScope{User: "bob", Binding: query.IfKnown.In, Rights: "service"}
 	page, err := b.store.Dialogs(&query.DialogQuery{DialogScope: scope, Limit: 10, MaxBytes: 1 << 10}, nil, true)
 	if b.succeed(err); len(page.Dialogs) != 0 {
@@ -118,8 +122,8 @@ func TestAFrontendWritesAsTheSender(t *testing.T) {
 		b.wantOutcome(forUser(sender, "room/1", "by "+sender), nil)
 	}
 	for reader, want := range map[tidemark.ReaderID]error{"ann#phone": nil, "bob#phone": denied, "eve": denied} {
-		b.wantOutcome(Ack{Reader: reader, Items: []AckItem{{Timeline: "conv/1", Read: seq(2), AsUser: true}}}, want)
-		b.wantOutcome(Ack{Reader: reader, Items: []AckItem{{Timeline: "room/1", Read: seq(1), AsUser: true}}}, nil)
+		b.wantOutcome(boundRead(reader, "conv/1", query.InConversations), want)
+		b.wantOutcome(boundRead(reader, "room/1", query.InConversations), nil)
 	}
 	listing := forUser("ann", "conv/1", "m3")
 	listing.FanOut.Inboxes = []tidemark.TimelineID{"inbox/eve"}

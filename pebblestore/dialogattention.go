@@ -24,11 +24,7 @@ func (u *userView) attention(
 	at tidemark.MessagePlace, scope *query.DialogScope, blocks blockSet,
 ) (tidemark.Attention, error) {
 	v := u.view
-	s, err := u.standingIn(at.Timeline)
-	allowed := false
-	if err == nil {
-		allowed, err = u.allows(scope, &s)
-	}
+	s, allowed, err := u.progressIn(scope, at.Timeline)
 	if !allowed {
 		return tidemark.AttentionDue, err // the answer tells nothing of the timeline
 	}

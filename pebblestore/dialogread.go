@@ -54,6 +54,16 @@ func (u *userView) dialogIn(scope *query.DialogScope, number uint64) (s standing
 	return s, shown, err
 }
 
+// progressIn returns the user's standing in a timeline, and whether a scope may learn how far the user is there. A
+// service also learns that of a removed user: a hook must tell a removal from a deletion, and gets no content by it.
+func (u *userView) progressIn(scope *query.DialogScope, id tidemark.TimelineID) (s standing, allowed bool, err error) {
+	if s, err = u.standingIn(id); err != nil || scope.BindingIn(id) == query.IfKnown {
+		return s, err == nil && s.head.Number != 0, err
+	}
+	allowed, err = u.allows(scope, &s)
+	return s, allowed, err
+}
+
 // allows reports whether a scope may see the user's standing in a timeline, and whether that exists.
 func (u *userView) allows(scope *query.DialogScope, s *standing) (bool, error) {
 	binding := scope.BindingIn(s.head.Timeline)

@@ -141,12 +141,8 @@ func (v *view) unreadOf(
 func (u *userView) progress(
 	id tidemark.TimelineID, devices *knownDevices, scope *query.DialogScope, counted *tally,
 ) (p tidemark.Progress, err error) {
-	s, err := u.standingIn(id)
+	s, allowed, err := u.progressIn(scope, id)
 	h, c := &s.head, &s.cursor.Cursor
-	allowed := false
-	if err == nil {
-		allowed, err = u.allows(scope, &s)
-	}
 	if !allowed {
 		return tidemark.Progress{Timeline: id, Missing: true}, err
 	}

@@ -1054,8 +1054,9 @@ type AckItem struct {
 	BoundCursors bool `protobuf:"varint,6,opt,name=bound_cursors,json=boundCursors,proto3" json:"bound_cursors,omitempty"`
 	// Raises the read mark, but leaves the replies in collapsed threads unread. It needs feature level 20.
 	MainReadSeqId uint64 `protobuf:"varint,7,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
-	// In a conversation, the item has participant and bound_cursors. It needs feature level 22.
-	AsUser        bool `protobuf:"varint,8,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
+	// With 1, the item has participant if the user takes or took part. With 2, it has participant and bound_cursors in
+	// any conversation. It needs feature level 22.
+	Binding       uint64 `protobuf:"varint,8,opt,name=binding,proto3" json:"binding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1139,11 +1140,11 @@ func (x *AckItem) GetMainReadSeqId() uint64 {
 	return 0
 }
 
-func (x *AckItem) GetAsUser() bool {
+func (x *AckItem) GetBinding() uint64 {
 	if x != nil {
-		return x.AsUser
+		return x.Binding
 	}
-	return false
+	return 0
 }
 
 // Noop changes nothing but the applied index. A new leader proposes one to learn when it has applied
@@ -3561,8 +3562,8 @@ type DialogItem struct {
 	FollowThreads      []*ThreadRoot `protobuf:"bytes,15,rep,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
 	LeaveThreads       []*ThreadRoot `protobuf:"bytes,16,rep,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
 	RemovedBeforeSeqId uint64        `protobuf:"varint,17,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
-	// In a conversation, the item has participant. It needs feature level 22.
-	AsUser        bool `protobuf:"varint,18,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
+	// The item has participant where an AckItem with this binding would. It needs feature level 22.
+	Binding       uint64 `protobuf:"varint,18,opt,name=binding,proto3" json:"binding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3716,11 +3717,11 @@ func (x *DialogItem) GetRemovedBeforeSeqId() uint64 {
 	return 0
 }
 
-func (x *DialogItem) GetAsUser() bool {
+func (x *DialogItem) GetBinding() uint64 {
 	if x != nil {
-		return x.AsUser
+		return x.Binding
 	}
-	return false
+	return 0
 }
 
 type ThreadRoot struct {
@@ -4473,7 +4474,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\apartial\x18\x04 \x01(\bH\x01R\apartial\x88\x01\x01B\t\n" +
 	"\a_rewindB\n" +
 	"\n" +
-	"\b_partial\"\xdf\x02\n" +
+	"\b_partial\"\xe0\x02\n" +
 	"\aAckItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12-\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04H\x00R\x0edeliveredSeqId\x88\x01\x01\x12#\n" +
@@ -4482,8 +4483,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"floorSeqId\x88\x01\x01\x12 \n" +
 	"\vparticipant\x18\x05 \x01(\bR\vparticipant\x12#\n" +
 	"\rbound_cursors\x18\x06 \x01(\bR\fboundCursors\x12'\n" +
-	"\x10main_read_seq_id\x18\a \x01(\x04R\rmainReadSeqId\x12\x17\n" +
-	"\aas_user\x18\b \x01(\bR\x06asUserB\x13\n" +
+	"\x10main_read_seq_id\x18\a \x01(\x04R\rmainReadSeqId\x12\x18\n" +
+	"\abinding\x18\b \x01(\x04R\abindingB\x13\n" +
 	"\x11_delivered_seq_idB\x0e\n" +
 	"\f_read_seq_idB\x0f\n" +
 	"\r_floor_seq_id\"\x06\n" +
@@ -4725,7 +4726,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rUpdateDialogs\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\fR\x04user\x121\n" +
 	"\x05items\x18\x02 \x03(\v2\x1b.tidemark.fsm.v1.DialogItemR\x05items\x12\x18\n" +
-	"\apartial\x18\x03 \x01(\bR\apartial\"\x8a\x06\n" +
+	"\apartial\x18\x03 \x01(\bR\apartial\"\x8b\x06\n" +
 	"\n" +
 	"DialogItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12\x19\n" +
@@ -4747,8 +4748,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x12notification_level\x18\x0e \x01(\x04R\x11notificationLevel\x12B\n" +
 	"\x0efollow_threads\x18\x0f \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\rfollowThreads\x12@\n" +
 	"\rleave_threads\x18\x10 \x03(\v2\x1b.tidemark.fsm.v1.ThreadRootR\fleaveThreads\x121\n" +
-	"\x15removed_before_seq_id\x18\x11 \x01(\x04R\x12removedBeforeSeqId\x12\x17\n" +
-	"\aas_user\x18\x12 \x01(\bR\x06asUserB\b\n" +
+	"\x15removed_before_seq_id\x18\x11 \x01(\x04R\x12removedBeforeSeqId\x12\x18\n" +
+	"\abinding\x18\x12 \x01(\x04R\abindingB\b\n" +
 	"\x06_mutedB\t\n" +
 	"\a_pinnedB\x10\n" +
 	"\x0e_marked_unread\"#\n" +

@@ -8,7 +8,8 @@ import (
 )
 
 // Binding says how far a call's rights in a timeline depend on the participation of a user. Where they do, a participant
-// gets the timeline from its first SeqID on, and anybody else gets nothing. A greater binding allows no more.
+// gets the timeline from its first SeqID on, and anybody else gets nothing. A greater binding allows no more. The values
+// are in the Raft log: never renumber them.
 type Binding uint8
 
 const (

@@ -304,7 +304,7 @@ func (g *guard) decide(p *access.Permissions, reader tidemark.ReaderID, id tidem
 		}
 	}
 	const byReader = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAck | tidemark.VerbAckAny
-	if reader != "" && d.Verbs&byReader != 0 {
+	if namesAnother(p, reader) && d.Verbs&byReader != 0 {
 		if known, err := g.limits(id, user, query.IfKnown); err != nil {
 			return d, err
 		} else if known {

@@ -128,15 +128,18 @@ func (g *guard) authorizeBatch(ctx context.Context, b *Batch, errs []error) erro
 // refuses any other Ack that has one.
 func (g *guard) authorizeAcks(ctx context.Context, a *Ack) (failed []*tidemark.TimelineError, err error) {
 	p, err := g.permissions(ctx)
-	if err != nil || p == access.Unrestricted {
+	if err != nil {
 		return nil, err
 	}
 	allowed := make([]fsm.AckItem, 0, len(a.Items))
 	for _, item := range a.Items {
-		err := g.refusal(ctx, needCursor(p, a.Reader, item.Timeline))
+		var err error
+		if p != access.Unrestricted {
+			err = g.refusal(ctx, needCursor(p, a.Reader, item.Timeline))
+		}
 		switch denied, ok := errors.AsType[*tidemark.TimelineError](err); {
 		case err == nil:
-			item.Participant, item.AsUser = bindCursor(p, a.Reader, item.Timeline)
+			item.Participant, item.Binding = g.bindCursor(p, a.Reader, item.Timeline)
 			item.BoundCursors = g.boundsCursors(ctx, p, item.Timeline)
 			allowed = append(allowed, item)
 		case ok && a.Partial:

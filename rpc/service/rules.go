@@ -9,6 +9,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/auth/access"
+	"tidemark/internal/query"
 )
 
 // This file says what each call needs; docs/reference/access.md has the same as a table. The rules look at the
@@ -182,7 +183,7 @@ func appends(a *fsm.Append) rule {
 	return func(p *access.Permissions) error {
 		d := &a.Draft
 		if a.AsUser = onlyAsUser(p, tidemark.VerbAppend, d.Timeline); a.AdvanceSender && !a.AsUser {
-			_, a.AsUser = bindCursor(p, tidemark.ReaderID(d.Sender), d.Timeline)
+			a.AsUser = cursorBinding(p, tidemark.ReaderID(d.Sender), d.Timeline) == query.InConversations
 		}
 		p = p.ForUsers()
 		verbs := tidemark.VerbAppend

@@ -87,7 +87,7 @@ func (g *guard) admitDialogItems(
 		}
 		switch refused, ok := errors.AsType[*tidemark.TimelineError](err); {
 		case err == nil:
-			item.Participant, item.AsUser = bindCursor(p, tidemark.ReaderID(c.User), item.Timeline)
+			item.Participant, item.Binding = g.bindCursor(p, tidemark.ReaderID(c.User), item.Timeline)
 			admitted = append(admitted, item)
 		case ok && c.Partial:
 			failed = append(failed, refused)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"tidemark"
+	"tidemark/fsm"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 )
@@ -21,7 +22,7 @@ func bindingOf(
 	switch outright := p.On(id)&verbs != 0; {
 	case isOthersInbox(p, reader, id):
 		return query.Never
-	case (outright && reader == "") || plantedReaderIgnored(p, reader):
+	case (outright && !namesAnother(p, reader)) || plantedReaderIgnored(p, reader):
 		return query.Whole
 	case outright:
 		return query.IfKnown.In(id)
@@ -31,6 +32,12 @@ func bindingOf(
 		return query.AsParticipant
 	}
 	return query.Never
+}
+
+// namesAnother reports whether a call has a reader that is not the caller's own. A user's own token keeps all that its
+// grants give it, whatever name its devices read under.
+func namesAnother(p *access.Permissions, reader tidemark.ReaderID) bool {
+	return reader != "" && !p.Principal().Owns(string(reader))
 }
 
 // viewerOf returns the viewer of a call that needs one of the verbs, or nil if the call sees everything. The reader may
@@ -68,7 +75,7 @@ func mayHaveFor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.Tim
 	switch {
 	case isOthersInbox(p, reader, id):
 		return 0
-	case reader == "" || p.Principal().Owns(string(reader)):
+	case !namesAnother(p, reader):
 		return mayHave(p, id)
 	}
 	return p.ForUsers().On(id)
@@ -99,16 +106,25 @@ func onlyAsUser(p *access.Permissions, verbs tidemark.Verbs, id tidemark.Timelin
 	return p.ForUsers() != p && (p.ForUsers().On(id)&^p.On(id))&verbs != 0 && !plantedSenderUnjudged(verbs)
 }
 
-// bindCursor says how the state machine must judge a change of a reader's cursor that needCursor allows.
-func bindCursor(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) (participant, asUser bool) {
-	if p.On(id).Has(tidemark.VerbAckAny) {
-		return false, false
+// cursorBinding returns the binding of a change of a reader's cursor that needCursor allows.
+func cursorBinding(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) query.Binding {
+	if namesAnother(p, reader) {
+		return bindingOf(p, tidemark.VerbAckAny, reader, id)
 	}
-	if p.Principal().Owns(string(reader)) && p.On(id).Has(tidemark.VerbAck) {
-		return false, false
+	return bindingOf(p, tidemark.VerbAck|tidemark.VerbAckAny, reader, id)
+}
+
+// bindCursor returns the marks by which the state machine judges such a change.
+func (g *guard) bindCursor(
+	p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID,
+) (participant bool, binding query.Binding) {
+	switch binding = cursorBinding(p, reader, id); {
+	case binding >= query.AsParticipant:
+		return true, query.Whole
+	case binding == query.IfKnown && (g.store == nil || g.store.Level() < fsm.LevelViews):
+		return false, query.Whole // an older node could not read the command
 	}
-	asUser = p.ForUsers().On(id).Has(tidemark.VerbAckAny)
-	return !asUser, asUser
+	return false, binding
 }
 
 // limits reports whether a call with a binding would have only a user's rights in a timeline, by the applied state.
