@@ -148,13 +148,13 @@ func TestAStoredMessageIsFoundForADeviceThatTakesEncodedAnswers(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newTokenWorld(t, 1, nil)
 		w.grant(tidemark.Grant{Subject: "shop", Verbs: tidemark.VerbAppend | tidemark.VerbAppendAs, Scope: "x/"})
-		c := w.site.cluster
+		c, key := w.site.cluster, w.key("shop", "shop", 0)
 		c.guard.rates = newAppendRates(0.01, 1)
 		s := &session{gateway: w.site.Gateway, user: "shop"}
 		s.version.Store(w.site.Gateway.metrics.delivery.unknown)
 		for try := range 2 {
 			request, reply := &pb.AppendRequest{Timeline: "x/1", MessageId: "m", Sender: "bob"}, &pb.AppendResponse{}
-			ctx := context.WithValue(withToken(within(t), w.token("shop", time.Hour)), sessionKey{}, s)
+			ctx := context.WithValue(withToken(within(t), key), sessionKey{}, s)
 			ctx = multiplex.WithOptions(ctx, multiplex.Options{Reply: reply, Undecoded: true})
 			err := c.Invoke(ctx, pb.TimelineService_Append_FullMethodName, request, reply)
 			if err != nil || len(reply.ProtoReflect().GetUnknown()) == 0 {
