@@ -36,7 +36,17 @@ type former struct {
 type member struct {
 	role        tidemark.ParticipantRole
 	first, read uint64
+	// from is the first entry for which the member's marks are a receipt.
+	from uint64
 }
+
+// isSubscriber reports whether a user is in the audience of a channel.
+func (r *room) isSubscriber(user string) bool {
+	return r.unsent && r.members[user] != nil && r.members[user].role == tidemark.Reader
+}
+
+// hidesMarks reports whether a member sees only its own marks.
+func (r *room) hidesMarks(user string) bool { return r.private || r.isSubscriber(user) }
 
 type roomEntry struct {
 	sender, text     string
@@ -127,6 +137,9 @@ func (c *chat) join(id, user string, role tidemark.ParticipantRole, history bool
 	before := *m
 	if m.role = role; history {
 		m.first = 1
+	}
+	if before.role == 0 {
+		m.from = m.first
 	}
 	c.starts[fmt.Sprint(id, " ", user, " ", m.first)] = true
 	if *m != before {

@@ -161,6 +161,9 @@ func (tr *trial) tryPages(p *person, call route, id string, m *member) {
 	tr.tryVerify(p, id)
 
 	everybody := slices.Sorted(maps.Keys(r.members))
+	if r.isSubscriber(p.user) {
+		everybody = []string{p.user}
+	}
 	roster, users := &pb.ListParticipantsResponse{}, []string(nil)
 	must.Get(0, call("ListParticipants",
 		&pb.ListParticipantsRequest{By: &pb.ListParticipantsRequest_Timeline{Timeline: id}}, roster))
@@ -206,8 +209,12 @@ func (tr *trial) tryMessage(p *person, call route, id string, m *member) {
 	must.Get(0, errors.Join(err, explainErr))
 	tr.same(p, "Get in "+id, string(got.GetMessage().GetPayload()), r.shown(seq, first))
 	tr.same(p, "Explain in "+id, string(explained.Message.Payload), r.shown(seq, first))
-	if r.private {
-		tr.same(p, "explained cursors of "+id, explained.CursorCount, 1)
+	if r.hidesMarks(p.user) {
+		own := 0
+		if m.from <= seq {
+			own = 1
+		}
+		tr.same(p, "explained cursors of "+id, explained.CursorCount, own)
 	}
 }
 
@@ -331,7 +338,7 @@ func (tr *trial) takeFrame(p *person, frame *pb.GatewayFrame) {
 	if receipt := frame.GetReceipt(); receipt != nil && receipt.GetReader() != p.user {
 		r := tr.rooms[receipt.GetTimeline()]
 		name := fmt.Sprint(p.user, " ", receipt.GetTimeline(), " ", receipt.GetReader(), " ", receipt.GetReadSeqId())
-		if !tr.receipts[name] && (r.members[p.user] == nil || r.private) {
+		if !tr.receipts[name] && (r.members[p.user] == nil || r.hidesMarks(p.user)) {
 			tr.t.Errorf("%s gets the receipt %v", p.user, receipt)
 		}
 	}

@@ -259,7 +259,7 @@ func (tr *trial) stepAck(id string, p *person) {
 	}
 	r.members[p.user].read = r.last()
 	for user := range r.members {
-		if !r.private {
+		if !r.hidesMarks(user) {
 			tr.receipts[fmt.Sprint(user, " ", id, " ", p.user, " ", r.last())] = true
 		}
 	}

@@ -117,6 +117,18 @@ test("receipts come from all pages, also after a failure, and no page undoes a n
   assert.deepEqual(await seen.find((m) => m.cy), { bob: { delivered: 6, read: 2 }, cy: { delivered: 1, read: 1 } });
 });
 
+test("the marks of a user who has joined later say where they begin", async (t) => {
+  const { stage, device } = await setUp(t);
+  const seen = new Log<Record<string, Marks>>();
+  device.receipts("conv/1", seen.add);
+  await stage.answer("watch", { done: {} });
+  const cursors = [{ reader: "bob", delivered_seq_id: "3", read_seq_id: "3", from_seq_id: "4" }];
+  await stage.answer("list_cursors", { list_cursors: { cursors } });
+  assert.deepEqual(await seen.find((m) => m.bob), { bob: { delivered: 0, read: 0, from: 4 } });
+  stage.say({ receipt: { timeline: "conv/1", reader: "bob", read_seq_id: "5", from_seq_id: "4", log_index: "9" } });
+  assert.deepEqual(await seen.find((m) => m.bob?.read), { bob: { delivered: 5, read: 5, from: 4 } });
+});
+
 test("a wish past a limit names it, and changes nothing", async (t) => {
   const { stage, device } = await setUp(t);
   const names = (count: number) => Array.from({ length: count }, (_, n) => "n" + n);

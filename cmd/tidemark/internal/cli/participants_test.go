@@ -16,6 +16,9 @@ func TestParticipantsCommand(t *testing.T) {
 	s.quiet("participants conv/1 -o jsonl", `"user":"alice","role":"moderator","first_seq_id":"1"`,
 		`"user":"bob","role":"writer","first_seq_id":"2"`)
 	s.quiet("participants --user bob", "conv/1", "conv/2")
+	s.quiet("explain conv/1 1 --user bob", "joined later, at #2")
+	s.quiet("explain conv/1 2 --user carol -o json", `"reach": "removed"`)
+	s.quiet("cursors conv/1 -o json", `"from_seq_id": "2"`)
 	for line, cause := range map[string]string{
 		"participants": "TIMELINE",
 		"participants conv/1 --add bob --role boss":    "reader, writer or moderator",

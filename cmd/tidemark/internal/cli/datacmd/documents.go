@@ -69,6 +69,7 @@ type cursorDocument struct {
 	ReadSeqID      uint64 `json:"read_seq_id,string"`
 	LastSeqID      uint64 `json:"last_seq_id,string"`
 	FloorSeqID     uint64 `json:"floor_seq_id,omitempty,string"`
+	FromSeqID      uint64 `json:"from_seq_id,omitempty,string"`
 	// Unread is absent if it was not counted.
 	Unread       *uint64    `json:"unread,omitempty,string"`
 	LastServerAt *time.Time `json:"last_server_time,omitempty"`
@@ -79,7 +80,7 @@ type cursorDocument struct {
 func cursorDocumentOf(c client.Cursor) cursorDocument {
 	d := cursorDocument{
 		Timeline: string(c.Timeline), Reader: string(c.Reader), DeliveredSeqID: uint64(c.Delivered),
-		ReadSeqID: uint64(c.Read), LastSeqID: uint64(c.Last), FloorSeqID: uint64(c.Floor),
+		ReadSeqID: uint64(c.Read), LastSeqID: uint64(c.Last), FloorSeqID: uint64(c.Floor), FromSeqID: uint64(c.From),
 	}
 	if c.UnreadKnown {
 		d.Unread = &c.Unread
