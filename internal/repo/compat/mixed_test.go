@@ -35,7 +35,7 @@ func TestClientsAndNodesOfReleases(t *testing.T) {
 			}
 			for _, duplicates := range []int{0, count} {
 				summary := fmt.Sprintf("imported %d messages, %d of them there before, 0 lines", count, duplicates)
-				if got := cli("import", sample); !strings.HasPrefix(got, summary) {
+				if got := cli("import", "--keep-times=false", sample); !strings.HasPrefix(got, summary) {
 					t.Errorf("got %q, want %q", got, summary)
 				}
 			}
