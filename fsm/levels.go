@@ -123,7 +123,10 @@ const (
 	LevelMoves uint32 = 21
 
 	// LevelViews adds grants that hold as the named user, and the records by which removed users and deleted
-	// conversations stay known.
+	// conversations stay known. The read mark and the floor that a participant's device names move the participant's,
+	// and a participant's record says up to which entry its marks are no receipt. The removal trail names the users
+	// who become, or cease to be, subscribers of a channel. A quiet reaction skips the inbox of an author who is a
+	// subscriber. An erasure revokes its user's credentials.
 	LevelViews uint32 = pebblestore.ViewLevel
 )
 

@@ -31,7 +31,7 @@ public final class Blocks {
     return client.call(TimelineServiceGrpc.getUpdateBlocksMethod(), request.setUser(user).build());
   }
 
-  /** Returns them all. Only the user may ask, so a backend needs {@link TidemarkClient#withToken}. */
+  /** Returns them all. It needs the user's own token ({@link TidemarkClient#withToken}), or the verb backup. */
   public ListBlocksResponse list() {
     return client.call(TimelineServiceGrpc.getListBlocksMethod(), ListBlocksRequest.newBuilder().setUser(user).build());
   }
