@@ -8,7 +8,8 @@ import (
 )
 
 // A frontend's command is marked with AsUser. Only the log's order can tell whether its timeline is a conversation, so
-// the state machine decides here whether it becomes the command of a participant, which the user's own token would send.
+// the state machine decides here whether it becomes the command of a participant, which the user's own token would
+// send.
 
 var (
 	errNoSender = fmt.Errorf("%w: the caller writes in a conversation only for a user: name that user as sender",
@@ -53,8 +54,8 @@ func (t *transition) needsParticipant(
 	return t.limits(id, reader, binding)
 }
 
-// refusalOf returns the error for a user whose role does not allow a write. needs names the verbs that would allow it to
-// the user's own token, and named says that the caller is somebody else.
+// refusalOf returns the error for a user whose role does not allow a write. needs names the verbs that would allow it
+// to the user's own token, and named says that the caller is somebody else.
 func refusalOf(role tidemark.ParticipantRole, needs string, named bool) error {
 	switch {
 	case named && role == 0:

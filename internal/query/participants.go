@@ -7,9 +7,9 @@ import (
 	"tidemark"
 )
 
-// Binding says how far a call's rights in a timeline depend on the participation of a user. Where they do, a participant
-// gets the timeline from its first SeqID on, and anybody else gets nothing. A greater binding allows no more. The values
-// are in the Raft log: never renumber them.
+// Binding says how far a call's rights in a timeline depend on the participation of a user. Where they do, a
+// participant gets the timeline from its first SeqID on, and anybody else gets nothing. A greater binding allows no
+// more. The values are in the Raft log: never renumber them.
 type Binding uint8
 
 const (

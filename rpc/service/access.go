@@ -281,7 +281,9 @@ func (s *Service) Decide(ctx context.Context, r CanRequest) (d Decision, err err
 
 // decide says what the permissions allow in a timeline to a call with a reader, which may be empty. Gateways and search
 // servers go by Verbs, so a verb that depends on a participation is never among them.
-func (g *guard) decide(p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID) (d Decision, err error) {
+func (g *guard) decide(
+	p *access.Permissions, reader tidemark.ReaderID, id tidemark.TimelineID,
+) (d Decision, err error) {
 	if isOthersInbox(p, reader, id) {
 		return d, nil
 	}

@@ -252,8 +252,8 @@ func (g *guard) allows(ctx context.Context, allowed rule) bool {
 	return err == nil && allowed(p) == nil
 }
 
-// needWriter refuses the timelines in which the caller may append only as a participant, unless the sender's user is one
-// who may write.
+// needWriter refuses the timelines in which the caller may append only as a participant, unless the sender's user is
+// one who may write.
 func (g *guard) needWriter(p *access.Permissions, sender string, timelines []tidemark.TimelineID) error {
 	user := tidemark.Principal(tidemark.UserOf(sender))
 	for _, id := range timelines {

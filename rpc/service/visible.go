@@ -180,7 +180,8 @@ func visibleCursors(
 func hideCursors(page *query.CursorPage, p *access.Permissions, reader tidemark.ReaderID) {
 	kept := 0
 	for i := range page.Cursors {
-		if page.Hidden != nil && page.Hidden[i] || !mayHaveFor(p, reader, page.Heads[i].Timeline).Has(toRead(p, reader)) {
+		hidden := page.Hidden != nil && page.Hidden[i]
+		if hidden || !mayHaveFor(p, reader, page.Heads[i].Timeline).Has(toRead(p, reader)) {
 			continue
 		}
 		page.Cursors[kept], page.Heads[kept] = page.Cursors[i], page.Heads[i]

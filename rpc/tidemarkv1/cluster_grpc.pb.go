@@ -82,7 +82,8 @@ type ClusterServiceClient interface {
 	// the users, as the audit trail does, and therefore needs the verb audit.
 	ListUserErasures(ctx context.Context, in *ListUserErasuresRequest, opts ...grpc.CallOption) (*ListUserErasuresResponse, error)
 	// ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
-	// verb backup, and no leader.
+	// verb backup, and no leader. The metadata tidemark-backup-keep-for says how long the schedule keeps backups, such as
+	// 336h. The archive's default grace follows it.
 	ReportBackup(ctx context.Context, in *ReportBackupRequest, opts ...grpc.CallOption) (*ReportBackupResponse, error)
 	// ReportDeadlines tells this node when the credentials of a server expire, so that Status can warn of it. A report
 	// counts for three minutes. It needs the verb audit or changes, in any scope.
@@ -291,7 +292,8 @@ type ClusterServiceServer interface {
 	// the users, as the audit trail does, and therefore needs the verb audit.
 	ListUserErasures(context.Context, *ListUserErasuresRequest) (*ListUserErasuresResponse, error)
 	// ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
-	// verb backup, and no leader.
+	// verb backup, and no leader. The metadata tidemark-backup-keep-for says how long the schedule keeps backups, such as
+	// 336h. The archive's default grace follows it.
 	ReportBackup(context.Context, *ReportBackupRequest) (*ReportBackupResponse, error)
 	// ReportDeadlines tells this node when the credentials of a server expire, so that Status can warn of it. A report
 	// counts for three minutes. It needs the verb audit or changes, in any scope.

@@ -76,7 +76,8 @@ type DeviceFrame struct {
 	// With append: the id of an earlier append that is unanswered. Unless that is applied or refused for good, this one
 	// fails with NOT_ATTEMPTED.
 	After uint64 `protobuf:"varint,38,opt,name=after,proto3" json:"after,omitempty"`
-	// With append: the answer may have an echo. It may then wait 100 ms for that, while later answers pass it.
+	// With an append that has the attribute tidemark.salt: the answer may have an echo. It may then wait 100 ms for that,
+	// while later answers pass it.
 	AcceptEcho bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
 	// With list_participants: the answer may have participants_hash in place of the participants. Send this only after an
 	// answer of this connection has had a participants_version.

@@ -812,6 +812,7 @@ type AppendRequest struct {
 	// At most 256 KiB.
 	Payload []byte `protobuf:"bytes,5,opt,name=payload,proto3" json:"payload,omitempty"`
 	// At most 4 KiB, all keys and values together.
+	// In a conversation, the cluster adds tidemark.salt if that is missing and has room.
 	Attributes map[string]string      `protobuf:"bytes,6,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	ClientTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=client_time,json=clientTime,proto3" json:"client_time,omitempty"`
 	// If given, the append fails with SEQUENCE_CONFLICT unless it is the
@@ -1155,7 +1156,8 @@ type ReadRequest struct {
 	MaxBytes    uint32       `protobuf:"varint,7,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	Direction   Direction    `protobuf:"varint,8,opt,name=direction,proto3,enum=tidemark.v1.Direction" json:"direction,omitempty"`
 	Consistency *Consistency `protobuf:"bytes,9,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// Who reads; needed for ack. Nothing before the floor of its cursor is returned.
+	// The user, or USER#DEVICE, who reads. In a conversation, the call gets what that user's own token would get. Nothing
+	// before the floor of the reader's cursor is returned. A call with ack needs a reader.
 	Reader string `protobuf:"bytes,10,opt,name=reader,proto3" json:"reader,omitempty"`
 	// Acknowledges the page before this one, before anything is read. If that fails the
 	// read fails; if the read fails later, the acknowledgement stands.
@@ -2456,7 +2458,8 @@ func (*TailUnsubscribed) Descriptor() ([]byte, []int) {
 
 type SyncRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Who syncs: a user, or user#device. Needed for acks and from_cursor.
+	// The user, or USER#DEVICE, who syncs. In a conversation, the call gets what that user's own token would get. A call
+	// with acks or from_cursor needs a reader.
 	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
 	// Up to 10,000, each of another timeline, which need not exist. Without any, those of
 	// all timelines in which the reader has a cursor, from the cursor on, in pages of 10,000
@@ -2938,13 +2941,14 @@ func (x *SyncTimeline) GetCaughtUp() *CaughtUp {
 type AckRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// 1 to 255 bytes of UTF-8 without control characters: a user, or user#device.
-	// Caution: a user's unread counts follow only the cursor with the user's own name. A read_seq_id under user#device
-	// succeeds, and leaves those counts as they are. Use user#device for what one device has received.
+	// A participant has one read mark and one floor. Those that one of its devices names move the participant's, and hold
+	// for all its devices. Only the delivered mark is the device's own. The reader must not be a former participant.
 	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
 	// 1 to 1,024, each of another timeline. All or nothing, unless partial_success is set.
 	Items []*AckItem `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
 	// Sets the marks that are given to what is given, also back: mark as unread. 0 is allowed
 	// then, and stands for nothing. A delivered mark before the read mark takes that back too.
+	// Under the name of a participant's device, a rewind changes only the delivered mark.
 	Rewind bool `protobuf:"varint,3,opt,name=rewind,proto3" json:"rewind,omitempty"`
 	// An item that fails, as because its timeline was deleted, is in failed, and the others are
 	// done. Until all members run a version that knows this, the call still fails as a whole.
@@ -3161,7 +3165,9 @@ type Cursor struct {
 	Timeline       string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	Reader         string                 `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
 	DeliveredSeqId uint64                 `protobuf:"varint,3,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
-	ReadSeqId      uint64                 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// For a participant's device, this and floor_seq_id are the participant's, so the read mark can be above
+	// delivered_seq_id. A timeline's list has them under the user's name only.
+	ReadSeqId uint64 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	// When it last changed, or the reader acknowledged something again: then it may be up to a
 	// day old.
 	UpdatedAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
@@ -3558,7 +3564,7 @@ func (x *Withheld) GetContentHash() []byte {
 // times and digest stay.
 type Revision struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Counts the revisions of the message, from 1.
+	// Counts the revisions of the message, from 1. It is 0 when the subscriber of a channel gets another user's reaction.
 	Revision uint64                 `protobuf:"varint,1,opt,name=revision,proto3" json:"revision,omitempty"`
 	Time     *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
 	// Its entry in the message's timeline. 0 if the message was imported, and that entry was
@@ -9262,6 +9268,7 @@ type RevisedContent struct {
 	// At most 256 KiB.
 	Payload []byte `protobuf:"bytes,2,opt,name=payload,proto3" json:"payload,omitempty"`
 	// At most 4 KiB, all keys and values together.
+	// In a conversation, the cluster adds tidemark.salt if that is missing and has room.
 	Attributes    map[string]string `protobuf:"bytes,3,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

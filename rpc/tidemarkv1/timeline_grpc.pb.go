@@ -127,7 +127,8 @@ type TimelineServiceClient interface {
 	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
 	// docs/reference/participants.md. It can be repeated. It needs feature level 13.
 	SetParticipants(ctx context.Context, in *SetParticipantsRequest, opts ...grpc.CallOption) (*SetParticipantsResponse, error)
-	// ListParticipants lists the participants of a timeline, or the timelines of a user.
+	// ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
+	// gets only its own record.
 	ListParticipants(ctx context.Context, in *ListParticipantsRequest, opts ...grpc.CallOption) (*ListParticipantsResponse, error)
 	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
 	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
@@ -147,14 +148,16 @@ type TimelineServiceClient interface {
 	ListThreads(ctx context.Context, in *ListThreadsRequest, opts ...grpc.CallOption) (*ListThreadsResponse, error)
 	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
 	UpdateBlocks(ctx context.Context, in *UpdateBlocksRequest, opts ...grpc.CallOption) (*UpdateBlocksResponse, error)
-	// ListBlocks returns all users that a user has blocked. Only that user may call it.
+	// ListBlocks returns all users that a user has blocked. Only that user, and a caller with the verb backup, may
+	// call it.
 	ListBlocks(ctx context.Context, in *ListBlocksRequest, opts ...grpc.CallOption) (*ListBlocksResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
 	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-	// need the verb erase-user on the user, and feature level 18.
+	// need the verb erase-user on the user, and feature level 18. EraseUser first revokes the credentials that the user has
+	// now.
 	EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
 	GetUserErasure(ctx context.Context, in *GetUserErasureRequest, opts ...grpc.CallOption) (*GetUserErasureResponse, error)
@@ -638,7 +641,8 @@ type TimelineServiceServer interface {
 	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
 	// docs/reference/participants.md. It can be repeated. It needs feature level 13.
 	SetParticipants(context.Context, *SetParticipantsRequest) (*SetParticipantsResponse, error)
-	// ListParticipants lists the participants of a timeline, or the timelines of a user.
+	// ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
+	// gets only its own record.
 	ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error)
 	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
 	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
@@ -658,14 +662,16 @@ type TimelineServiceServer interface {
 	ListThreads(context.Context, *ListThreadsRequest) (*ListThreadsResponse, error)
 	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
 	UpdateBlocks(context.Context, *UpdateBlocksRequest) (*UpdateBlocksResponse, error)
-	// ListBlocks returns all users that a user has blocked. Only that user may call it.
+	// ListBlocks returns all users that a user has blocked. Only that user, and a caller with the verb backup, may
+	// call it.
 	ListBlocks(context.Context, *ListBlocksRequest) (*ListBlocksResponse, error)
 	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
 	// the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
 	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-	// need the verb erase-user on the user, and feature level 18.
+	// need the verb erase-user on the user, and feature level 18. EraseUser first revokes the credentials that the user has
+	// now.
 	EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
 	GetUserErasure(context.Context, *GetUserErasureRequest) (*GetUserErasureResponse, error)

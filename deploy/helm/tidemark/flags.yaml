@@ -246,6 +246,7 @@ restore:
   - to-index
   - to-time
   - token-file
+  - undo-removals
 search serve:
   - attributes-interval
   - ca

@@ -136,9 +136,9 @@ func (p *Permissions) OnCluster() tidemark.Verbs { return p.everywhere.verbs() }
 // Somewhere returns the verbs that may be allowed on some timeline.
 func (p *Permissions) Somewhere() tidemark.Verbs { return p.somewhere &^ p.everywhere.deny }
 
-// ForUsers returns the permissions in which the grants that hold as the named user count as ordinary ones, or p if there
-// are none. In a conversation such a grant allows only what the named user may do. This package does not know that, so
-// only Somewhere and Fingerprint count these grants otherwise.
+// ForUsers returns the permissions in which the grants that hold as the named user count as ordinary ones, or p if
+// there are none. In a conversation such a grant allows only what the named user may do. This package does not know
+// that, so only Somewhere and Fingerprint count these grants otherwise.
 func (p *Permissions) ForUsers() *Permissions { return cmp.Or(p.forUsers, p) }
 
 // MayParticipate reports whether a grant for participants applies to the principal anywhere.

@@ -50,7 +50,8 @@ func runCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Nodes, "nodes", options.Nodes, "how many nodes form the cluster")
 	cmd.Flags().IntVar(&times, "repeat", times,
 		"do it that often, with one seed after the other, until a run does not pass")
-	cmd.Flags().StringSliceVar(&options.Mix, "mix", options.Mix, "nemeses and mixes of them, `NAME`,…; see jepsen list")
+	cmd.Flags().StringSliceVar(&options.Mix, "mix", options.Mix,
+		"nemeses and mixes of them, `NAME`,…; see jepsen list")
 	cmd.Flags().StringVar(&options.Out, "out", "", "`folder` to write (default build/jepsen/MIX-seed-SEED)")
 	return cmd
 }

@@ -75,7 +75,10 @@ export interface DeviceFrame {
    * fails with NOT_ATTEMPTED.
    */
   after?: string;
-  /** With append: the answer may have an echo. It may then wait 100 ms for that, while later answers pass it. */
+  /**
+   * With an append that has the attribute tidemark.salt: the answer may have an echo. It may then wait 100 ms for that,
+   * while later answers pass it.
+   */
   accept_echo?: boolean;
   /**
    * With list_participants: the answer may have participants_hash in place of the participants. Send this only after an
@@ -208,7 +211,10 @@ export interface AppendRequest {
   type?: string;
   /** At most 256 KiB. */
   payload?: string;
-  /** At most 4 KiB, all keys and values together. */
+  /**
+   * At most 4 KiB, all keys and values together.
+   * In a conversation, the cluster adds tidemark.salt if that is missing and has room.
+   */
   attributes?: Record<string, string>;
   client_time?: string;
   /**
@@ -246,8 +252,8 @@ export interface AppendRequest {
 export interface AckRequest {
   /**
    * 1 to 255 bytes of UTF-8 without control characters: a user, or user#device.
-   * Caution: a user's unread counts follow only the cursor with the user's own name. A read_seq_id under user#device
-   * succeeds, and leaves those counts as they are. Use user#device for what one device has received.
+   * A participant has one read mark and one floor. Those that one of its devices names move the participant's, and hold
+   * for all its devices. Only the delivered mark is the device's own. The reader must not be a former participant.
    */
   reader?: string;
   /** 1 to 1,024, each of another timeline. All or nothing, unless partial_success is set. */
@@ -255,6 +261,7 @@ export interface AckRequest {
   /**
    * Sets the marks that are given to what is given, also back: mark as unread. 0 is allowed
    * then, and stands for nothing. A delivered mark before the read mark takes that back too.
+   * Under the name of a participant's device, a rewind changes only the delivered mark.
    */
   rewind?: boolean;
   /**
@@ -265,7 +272,10 @@ export interface AckRequest {
 }
 
 export interface SyncRequest {
-  /** Who syncs: a user, or user#device. Needed for acks and from_cursor. */
+  /**
+   * The user, or USER#DEVICE, who syncs. In a conversation, the call gets what that user's own token would get. A call
+   * with acks or from_cursor needs a reader.
+   */
   reader?: string;
   /**
    * Up to 10,000, each of another timeline, which need not exist. Without any, those of
@@ -354,7 +364,10 @@ export interface ReadRequest {
   max_bytes?: number;
   direction?: Direction;
   consistency?: Consistency;
-  /** Who reads; needed for ack. Nothing before the floor of its cursor is returned. */
+  /**
+   * The user, or USER#DEVICE, who reads. In a conversation, the call gets what that user's own token would get. Nothing
+   * before the floor of the reader's cursor is returned. A call with ack needs a reader.
+   */
   reader?: string;
   /**
    * Acknowledges the page before this one, before anything is read. If that fails the
@@ -1192,7 +1205,10 @@ export interface RevisedContent {
   type?: string;
   /** At most 256 KiB. */
   payload?: string;
-  /** At most 4 KiB, all keys and values together. */
+  /**
+   * At most 4 KiB, all keys and values together.
+   * In a conversation, the cluster adds tidemark.salt if that is missing and has room.
+   */
   attributes?: Record<string, string>;
 }
 
@@ -1305,6 +1321,10 @@ export interface Cursor {
   timeline?: string;
   reader?: string;
   delivered_seq_id?: string;
+  /**
+   * For a participant's device, this and floor_seq_id are the participant's, so the read mark can be above
+   * delivered_seq_id. A timeline's list has them under the user's name only.
+   */
   read_seq_id?: string;
   /**
    * When it last changed, or the reader acknowledged something again: then it may be up to a
@@ -1778,7 +1798,7 @@ export interface Source {
  * times and digest stay.
  */
 export interface Revision {
-  /** Counts the revisions of the message, from 1. */
+  /** Counts the revisions of the message, from 1. It is 0 when the subscriber of a channel gets another user's reaction. */
   revision?: string;
   time?: string;
   /**

@@ -71,7 +71,8 @@ func CheckUserPrefix(t *authn.TokenOptions) error {
 	if t.Issuer == "" || t.PrincipalPrefix != "" {
 		return nil
 	}
-	return exit.Usagef(`--jwt-principal-prefix must be given with --jwt-issuer: "user:" keeps the names of users apart `+
+	return exit.Usagef(`--jwt-principal-prefix must be given with --jwt-issuer: `+
+		`"user:" keeps the names of users apart `+
 		"from those of operators, and %s keeps the names that your users already have", authn.NoPrefix)
 }
 

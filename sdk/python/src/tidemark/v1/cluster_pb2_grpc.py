@@ -192,7 +192,8 @@ class ClusterServiceServicer(object):
 
     def ReportBackup(self, request, context):
         """ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
-        verb backup, and no leader.
+        verb backup, and no leader. The metadata tidemark-backup-keep-for says how long the schedule keeps backups, such as
+        336h. The archive's default grace follows it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

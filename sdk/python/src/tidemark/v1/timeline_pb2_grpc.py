@@ -361,7 +361,8 @@ class TimelineServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ListParticipants(self, request, context):
-        """ListParticipants lists the participants of a timeline, or the timelines of a user.
+        """ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
+        gets only its own record.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -421,7 +422,8 @@ class TimelineServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ListBlocks(self, request, context):
-        """ListBlocks returns all users that a user has blocked. Only that user may call it.
+        """ListBlocks returns all users that a user has blocked. Only that user, and a caller with the verb backup, may
+        call it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -438,7 +440,8 @@ class TimelineServiceServicer(object):
     def EraseUser(self, request, context):
         """EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
         docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-        need the verb erase-user on the user, and feature level 18.
+        need the verb erase-user on the user, and feature level 18. EraseUser first revokes the credentials that the user has
+        now.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
