@@ -348,6 +348,12 @@ const SaltAttribute = "tidemark.salt"
 // SaltBytes is the number of random bytes in a salt.
 const SaltBytes = 16
 
+// IsClusterSalt reports whether a cluster has made a salt. Such a salt has a padding bit set in its last character,
+// which no salt of NewSalt has. In a conversation, the cluster replaces it in a message that a caller has copied.
+func IsClusterSalt(salt string) bool {
+	return len(salt) == base64.RawURLEncoding.EncodedLen(SaltBytes) && strings.Contains("BRhx", salt[len(salt)-1:])
+}
+
 // NewSalt returns a value for SaltAttribute: SaltBytes random bytes in URL-safe base64 without padding.
 func NewSalt() string {
 	var salt [SaltBytes]byte

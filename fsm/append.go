@@ -108,7 +108,7 @@ func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.Seq
 	// To tell another sender whether the content is the same would let it guess what it may not read.
 	compared := m.Revision == nil && m.Sender == d.Sender
 	attributes := d.Attributes
-	if lacksSalt(attributes) {
+	if takesSalt(attributes) {
 		attributes = saltedLike(d, &m).Attributes
 	}
 	for _, field := range []struct {

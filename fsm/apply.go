@@ -311,6 +311,9 @@ func (t *transition) raiseLevel(c *RaiseLevel) (RaiseLevelResult, error) {
 				return RaiseLevelResult{}, err
 			}
 		}
+		if err := t.announceViews(before, c.Level); err != nil {
+			return RaiseLevelResult{}, err
+		}
 		if err := t.onRaiseLevel(before, c.Level); err != nil {
 			return RaiseLevelResult{}, err
 		}

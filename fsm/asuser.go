@@ -14,6 +14,8 @@ import (
 var (
 	errNoSender = fmt.Errorf("%w: the caller writes in a conversation only for a user: name that user as sender",
 		tidemark.ErrPermissionDenied)
+	errNotTheSenders = fmt.Errorf("%w: the message is another user's: name its sender, or for a redaction a moderator",
+		tidemark.ErrPermissionDenied)
 	errListsInboxes = fmt.Errorf("%w: a participant's message goes to the participants: leave out fan_out.inboxes",
 		tidemark.ErrPermissionDenied)
 )

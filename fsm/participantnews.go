@@ -71,6 +71,15 @@ func (t *transition) recordRemovals(id tidemark.TimelineID, users []tidemark.Pri
 	return nil
 }
 
+// announceViews has the gateways judge all subscriptions again when a cluster with participants reaches LevelViews, as
+// they do for any type of removal that they do not know. No earlier node has told them who is a subscriber.
+func (t *transition) announceViews(before, after uint32) error {
+	if before < LevelParticipants || before >= LevelViews || after < LevelViews {
+		return nil
+	}
+	return t.recordRemoval("", "views", nil)
+}
+
 // recordRemoval appends to the removal trail, and trims it. Without an audit trail there are no grants, and so
 // nobody can lose access.
 func (t *transition) recordRemoval(id tidemark.TimelineID, kind string, payload []byte) error {

@@ -123,6 +123,9 @@ func (t *transition) revisable(
 		return target, invalid("seq_id",
 			"is a revision entry: revise message %d", target.Revises.SeqID)
 	case c.Participant && !reviser.User.Owns(target.Sender) && (reviser.Role != tidemark.Moderator || !c.Redact):
+		if c.AsUser {
+			return target, refuseIn(head.Timeline, errNotTheSenders)
+		}
 		return target, refuseIn(head.Timeline, errOthersMessage)
 	case target.Revision != nil && target.Revision.Redacted:
 		return target, refuse(tidemark.ErrRedacted)

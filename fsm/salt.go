@@ -37,7 +37,8 @@ const rule22SaltBytes = 22
 
 // saltOf returns the salt of the entry that follows a head.
 //
-// The last character of a salt has four bits of padding. The cluster sets the lowest, which marks the salt as its own.
+// The last character of a salt has four bits of padding. The cluster sets the lowest, which marks the salt as its own:
+// see tidemark.IsClusterSalt.
 func (s *Seed) saltOf(head *tidemark.Head) string {
 	var input [len(s) + 16]byte
 	copy(input[:], s[:])
@@ -48,11 +49,6 @@ func (s *Seed) saltOf(head *tidemark.Head) string {
 	base64.RawURLEncoding.Encode(text[:], hash[:16])
 	text[len(text)-1]++
 	return string(text[:])
-}
-
-// isClusterSalt reports whether a salt has the mark of saltOf.
-func isClusterSalt(salt string) bool {
-	return len(salt) == rule22SaltBytes && strings.Contains("BRhx", salt[len(salt)-1:])
 }
 
 // findSalt returns the index that the salt has in the attributes, or would get.
@@ -78,6 +74,12 @@ func lacksSalt(a tidemark.Attributes) bool {
 	return !found && a.Size()+len(tidemark.SaltAttribute)+rule22SaltBytes <= rule1AttributesBytes
 }
 
+// takesSalt reports whether the cluster gives attributes a salt. Those that were copied from a stored message get a new
+// one, because their salt would give that message's text away.
+func takesSalt(a tidemark.Attributes) bool {
+	return lacksSalt(a) || tidemark.IsClusterSalt(a.Value(tidemark.SaltAttribute))
+}
+
 // salts reports whether the cluster salts the messages of a timeline.
 func (t *transition) salts(id tidemark.TimelineID) (bool, error) {
 	conversation, err := t.batch.HasConversation(id)
@@ -87,7 +89,7 @@ func (t *transition) salts(id tidemark.TimelineID) (bool, error) {
 // saltMessage gives a salt to the message that follows a head, if it needs one.
 func (t *transition) saltMessage(d *tidemark.Draft, head *tidemark.Head) error {
 	salts, err := t.salts(d.Timeline)
-	if salts && t.seed != (Seed{}) && lacksSalt(d.Attributes) {
+	if salts && t.seed != (Seed{}) && takesSalt(d.Attributes) {
 		d.Attributes = withSalt(d.Attributes, t.seed.saltOf(head))
 	}
 	return err
@@ -101,7 +103,7 @@ func (t *transition) saltEdit(edit, request *tidemark.Draft, head *tidemark.Head
 	}
 	given := edit.Attributes.Value(tidemark.SaltAttribute)
 	copied := len(given) >= rule22SaltBytes && given == target.Attributes.Value(tidemark.SaltAttribute)
-	if copied || isClusterSalt(given) || lacksSalt(edit.Attributes) {
+	if copied || takesSalt(edit.Attributes) {
 		salt := t.seed.saltOf(head)
 		edit.Attributes, request.Attributes = withSalt(edit.Attributes, salt), withSalt(request.Attributes, salt)
 	}
@@ -114,7 +116,7 @@ func (t *transition) isRetry(d *tidemark.Draft, number uint64, known pebblestore
 	if known.Matches(contentOf(d)) {
 		return true, nil
 	}
-	if salts, err := t.salts(d.Timeline); !salts || !lacksSalt(d.Attributes) {
+	if salts, err := t.salts(d.Timeline); !salts || !takesSalt(d.Attributes) {
 		return false, err
 	}
 	m, err := t.batch.Message(number, known.SeqID)
@@ -159,7 +161,7 @@ func (t *transition) isRevisionRetry(c *Revise, head *tidemark.Head, known pebbl
 // saltedLike returns a draft with the cluster's salt of a message. It returns the draft itself if there is none.
 func saltedLike(d *tidemark.Draft, m *tidemark.Message) *tidemark.Draft {
 	salt := m.Attributes.Value(tidemark.SaltAttribute)
-	if !isClusterSalt(salt) {
+	if !tidemark.IsClusterSalt(salt) {
 		return d
 	}
 	salted := *d

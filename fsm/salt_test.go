@@ -163,6 +163,19 @@ func TestARetryIsComparedByItsSaltWhileThatExists(t *testing.T) {
 	b.wantSeeded(edit, "duplicate")
 }
 
+// An app that forwards a message copies its attributes, and so does the import of another site's messages.
+func TestACopyGetsASaltOfItsOwn(t *testing.T) {
+	t.Parallel()
+	b := saltBench(t)
+	b.wantSeeded(Append{Draft: bobSays("m1", "1234")}, "new")
+	b.wantSeeded(Append{Draft: bobSays("m2", "other", tidemark.SaltAttribute, b.saltAt(1))}, "new")
+	if b.saltAt(2) == b.saltAt(1) {
+		t.Error("the copy shows the salt of its original")
+	}
+	b.wantSeeded(Append{Draft: bobSays("m1", "1234", tidemark.SaltAttribute, b.saltAt(2))}, "duplicate")
+	b.wantSeeded(Append{Draft: bobSays("m1", "4321", tidemark.SaltAttribute, b.saltAt(2))}, "[payload]")
+}
+
 func TestAnEditInheritsNoSalt(t *testing.T) {
 	t.Parallel()
 	b := saltBench(t)

@@ -112,6 +112,16 @@ func TestARemovalOfAnEarlierLevelCounts(t *testing.T) {
 	}
 }
 
+func TestGatewaysHearOfTheLevelOfViews(t *testing.T) {
+	t.Parallel()
+	b := withRemovals(t, LevelViews-1)
+	b.next(Act{ID: "first", Who: "admin", Action: "grant", Outcome: "done"}.Encode()) // only a secure cluster has trails
+	b.next(RaiseLevel{Level: LevelViews}.Encode())
+	if last := b.lastOf(tidemark.RemovalTrail); last.Type != "views" {
+		t.Errorf("the removal trail ends with %+v", last)
+	}
+}
+
 func TestAFrontendWritesAsTheSender(t *testing.T) {
 	t.Parallel()
 	b := withRemovals(t, LevelViews)

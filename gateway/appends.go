@@ -39,7 +39,8 @@ func (s *session) append(r request) (inFlight bool) {
 	}
 	var own *echo
 	// An echo stands for the request's content, to which the cluster may add a salt.
-	if _, salted := r.GetAppend().GetAttributes()[tidemark.SaltAttribute]; salted && r.GetAcceptEcho() {
+	salt, salted := r.GetAppend().GetAttributes()[tidemark.SaltAttribute]
+	if salted && !tidemark.IsClusterSalt(salt) && r.GetAcceptEcho() {
 		s.mu.Lock()
 		own = s.echoes.expect(r.GetAppend())
 		s.mu.Unlock()

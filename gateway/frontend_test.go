@@ -36,4 +36,6 @@ func testAFrontendHasItsUsersRightsAtAGateway(t *testing.T) {
 	} {
 		r.strict.want(status, "GET /v1/timelines/conv/1/"+path, "", "Authorization: Bearer "+key)
 	}
+	// This timeline could become a conversation while the gateway follows it.
+	r.strict.want(http.StatusForbidden, "GET /v1/timelines/conv/2/events", "", "Authorization: Bearer "+key)
 }

@@ -42,7 +42,7 @@ func TestOnlyTheUserListsItsBlocks(t *testing.T) {
 		}
 		c.wantRecords("zoe")
 		must(c.admin.EraseUser(ctx, "ann", nil))(t)
-		if got := must(ann.ListBlocks(ctx, "ann"))(t); len(got.Users) > 0 {
+		if got := must(c.admin.ListBlocks(ctx, "ann"))(t); len(got.Users) > 0 {
 			t.Errorf("the erasure has left %v", got)
 		}
 	})

@@ -191,6 +191,7 @@ var callRules = []callRule{
 	{"AdoptArchive", `{"owner": "5f0c1e9a-7b3d-4c28-a6e1-f04b9d72c835.1"}`, "admin"},
 
 	{"ChangeAccess", `{"revoke_key": "missing"}`, "admin"},
+	{"ChangeAccess", `{"rotate_key": {"name": "missing", "hash": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE="}}`, "admin"},
 	{"ChangeAccess", `{"revoke_principal": "user:out#phone"}`, "sign-out@user:out"},
 	{"ListAccess", `{"kind": "ACCESS_KIND_KEYS"}`, "admin"},
 	{"WhoAmI", `{}`, ""},

@@ -21,4 +21,3 @@ initial-cluster: n1=127.0.0.1:7401
 # archive: s3://chat/archive
 # s3-endpoint: https://s3.example.com
 # s3-credentials-file: /etc/tidemark/s3-credentials
-# archive-grace: 14d

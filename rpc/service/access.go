@@ -300,7 +300,7 @@ func (g *guard) decide(
 		case err != nil:
 			return d, err
 		case !is:
-			d.Verbs |= asUser
+			d.Verbs |= asUser &^ tidemark.VerbTail // no gateway would hear that the timeline has become a conversation
 		case reader != "":
 			d.ParticipantVerbs |= asParticipant(asUser)
 		}

@@ -88,7 +88,7 @@ func (s *Service) SyncDialogs(ctx context.Context, r *DialogsRequest) (list Dial
 	if err != nil {
 		return list, err
 	}
-	if s.store.Level() >= fsm.LevelBlocks && listsBlocks(r.User)(p) == nil {
+	if s.store.Level() >= fsm.LevelBlocks && (p == access.Unrestricted || p.Principal() == r.User) {
 		list.BlocksVersion = new(list.Blocks)
 	}
 	token.DialogSync = list.Sync

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"math"
 	"slices"
 
 	"tidemark"
@@ -92,7 +91,7 @@ func (s *Service) explain(
 		e, err := sight.Explain(r.Timeline, r.SeqID, r.ID, r.MaxItems)
 		return e, nil, err
 	}
-	e, err := sight.Explain(r.Timeline, r.SeqID, r.ID, math.MaxInt)
+	e, err := sight.Explain(r.Timeline, r.SeqID, r.ID, maxCallInboxes+tidemark.MaxTags) // all inboxes of a message
 	if err != nil {
 		return e, nil, err
 	}

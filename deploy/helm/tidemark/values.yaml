@@ -72,7 +72,7 @@ archive:
   # Required unless server.s3-metadata or extraEnv gives the keys: a secret whose key `credentials` is a credentials
   # file of AWS. New keys in it restart no pod.
   credentialsSecretName: ""
-  # At least as long as you keep backups. Empty is 14d.
+  # At least as long as you keep backups. Empty is 14d, or the longest keep-for of the backups.
   grace: ""
 
 # The service account of the nodes, such as one that a cloud gives the keys for the archive. Empty is the default one.

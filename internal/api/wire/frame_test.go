@@ -35,7 +35,8 @@ func TestFramedAppendHasTheShapeOfTheLog(t *testing.T) {
 		for i := range fields.Len() {
 			f := fields.Get(i)
 			// Only a leader sets these.
-			if name := f.FullName(); name != "tidemark.fsm.v1.Append.participant" && name != "tidemark.fsm.v1.Append.bound_cursors" {
+			name := strings.TrimPrefix(string(f.FullName()), "tidemark.fsm.v1.Append.")
+			if name != "participant" && name != "bound_cursors" && name != "as_user" {
 				found[f.Number()] = shape{f.Name(), f.Kind(), f.IsList(), f.HasPresence()}
 			}
 		}

@@ -26,8 +26,8 @@ func importEachKind(s *shell) map[string]map[string]string {
 			`"date_unixtime":"1709633701","from_id":"user1","text":"hello"}]}`, kind, 9+i))
 	}
 	account := s.file(`{"personal_information":{"user_id":1},"chats":{"list":[` + strings.Join(chats, ",") + `]}}`)
-	s.want(exit.OK, "import --from telegram "+account)
-	s.want(exit.OK, "import --from telegram --prefix unanswered/ "+telegramChat(s, 0, 9, 1))
+	s.want(exit.OK, "import --keep-times=false --from telegram "+account)
+	s.want(exit.OK, "import --keep-times=false --from telegram --prefix unanswered/ "+telegramChat(s, 0, 9, 1))
 	c, err := signin.Credentials{}.Client([]string{s.endpoint})
 	if err != nil {
 		s.t.Fatal(err)

@@ -101,6 +101,8 @@ type member struct {
 	first, read seqID
 	// joined is the last SeqID at the time of the join.
 	joined seqID
+	// skipped is the last entry that the join has marked as read, or that the user has got only later.
+	skipped seqID
 	// tagsRead is the read mark that the join or an import has given to all tags.
 	tagsRead seqID
 	// repliesRead is the mark up to which all replies are read.
@@ -253,9 +255,12 @@ func (ref *reference) join(r *room, j tidemark.Join) {
 	if !isMember && j.MarkRead {
 		m.read = r.last()
 		m.repliesRead = r.last()
+		m.skipped = r.last()
 		if slices.ContainsFunc(r.entries[r.first-1:], isTagged) {
 			m.tagsRead = r.last()
 		}
+	} else if m.first < before.first {
+		m.skipped = max(m.skipped, before.first-1)
 	}
 	if m.first != before.first && m.floor <= before.first { // more history does not undo a clear or a hide
 		if m.floor = min(m.floor, m.hiddenBefore); m.first > 1 {

@@ -85,7 +85,7 @@ func (v *viewer) compareCounts(w *world, r *room) error {
 		}
 		var others, all uint64 // the sender counts once its message is archived
 		for u, m := range r.members {
-			if m.read < seq {
+			if m.read < seq || seq < m.first || seq <= m.skipped {
 				continue
 			}
 			if all++; !e.isBy(u) {

@@ -70,11 +70,12 @@ func TestADeviceCannotForceATrace(t *testing.T) {
 	}
 	rules := access.NewRules(
 		tidemark.AccessRecord{Grant: &tidemark.Grant{Subject: "role:everyone", Verbs: tidemark.VerbAppend}},
-		tidemark.AccessRecord{Grant: &tidemark.Grant{Subject: "backend", Verbs: tidemark.VerbAppendAs}})
+		tidemark.AccessRecord{Grant: &tidemark.Grant{Subject: "id:backend", Verbs: tidemark.VerbAppendAs}})
 	auth := authn.New(authn.Options{
 		Rules: func() *access.Rules { return rules },
-		Tokens: must.Get(authn.NewVerifier(
-			authn.TokenOptions{Issuer: "i", Audience: "a", Algorithms: authn.PublicAlgorithms, Keys: file})),
+		Tokens: must.Get(authn.NewVerifier(authn.TokenOptions{
+			Issuer: "i", Audience: "a", Algorithms: authn.PublicAlgorithms, Keys: file, PrincipalPrefix: "id:",
+		})),
 	})
 	// The sampler by ratio would take this trace id at any ratio above 0.
 	asked := trace.ContextWithRemoteSpanContext(t.Context(), trace.NewSpanContext(trace.SpanContextConfig{

@@ -16,12 +16,21 @@ import (
 func (e *Export) participants(
 	ctx context.Context, c *client.Client, lines *spool, head client.Timeline,
 ) (n int, err error) {
-	if head.Participants == 0 {
+	if head.Participants == 0 && !head.ID.HasDialogs() {
 		return 0, nil
 	}
+	// A conversation that all have left stays one, or a frontend would show it to anybody.
 	settings, err := c.Conversation(ctx, head.ID, client.Session())
-	if err != nil {
+	if isTooOld(err) || (err == nil && settings.Version == 0) {
+		return 0, nil
+	} else if err != nil {
 		return 0, err
+	}
+	if settings == (tidemark.Conversation{Version: settings.Version}) { // only a change makes the copy a conversation
+		change := &exchange.Conversation{PrivateReadMarks: new(true)}
+		if err := lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: change}); err != nil {
+			return 0, err
+		}
 	}
 	line := exchange.ConversationOf(settings)
 	if err := lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: line}); err != nil {

@@ -61,3 +61,29 @@ func TestParticipantsTravelWithAnExport(t *testing.T) {
 		t.Errorf("without history: got %q, want %q", got, want)
 	}
 }
+
+func TestAConversationThatAllHaveLeftStaysOne(t *testing.T) {
+	t.Parallel()
+	for _, messenger := range []bool{false, true} {
+		ctx, from := connect(t)
+		for _, change := range []tidemark.ParticipantChange{
+			{Add: []tidemark.Join{{User: "bob"}}, Messenger: messenger}, {Remove: []tidemark.Principal{"bob"}},
+		} {
+			if _, err := from.SetParticipants(ctx, "conv/1", change); err != nil {
+				t.Fatal(err)
+			}
+			mustAppend(ctx, t, from, client.Draft{Timeline: "conv/1", Payload: []byte("secret")})
+		}
+		file := exportAll(ctx, t, from)
+		_, to := connect(t)
+		for range 2 {
+			if _, err := (&transfer.History{}).Run(ctx, to, exchange.NewReader(bytes.NewReader(file))); err != nil {
+				t.Fatal(err)
+			}
+			got, err := to.Conversation(ctx, "conv/1")
+			if err != nil || got.Version == 0 || got.PrivateReadMarks || got.CollapsedThreads != messenger {
+				t.Errorf("with messenger %t, the copy has the settings %+v, %v", messenger, got, err)
+			}
+		}
+	}
+}
