@@ -138,7 +138,8 @@ var (
 	grantAsUser  = ChangeAccess{AccessChange: tidemark.AccessChange{
 		Action: tidemark.GrantVerbs, Grant: tidemark.Grant{Subject: "frontend", Verbs: tidemark.VerbRead, AsUser: true},
 	}}
-	goldenTime = time.Unix(1_800_000_000, 5)
+	revokingErasure = EraseUser{User: "bob", WallTime: 6}
+	goldenTime      = time.Unix(1_800_000_000, 5)
 )
 
 // golden has every command, with its bytes in testdata/v1. Such bytes are in logs, and every later

@@ -50,5 +50,3 @@ func TestAnErasureKeepsTheAdminsRoomForAccessRecords(t *testing.T) {
 		}
 	}
 }
-
-var revokingErasure = EraseUser{User: "bob", WallTime: 6}

@@ -15,8 +15,11 @@ test("both transports sign in at a secure gateway, by a key and by a token of th
   ];
   const cluster = await startCluster({ secure: true, flags });
   t.after(cluster.stop);
-  await cluster.cli("grant", "alice", "read,tail,ack,append", "conv/");
-  await cluster.cli("grant", "alice", "read,tail,ack", "inbox/alice");
+  // Alice has the key, and Carol the tokens: no token signs in as the holder of a key.
+  for (const user of ["alice", "carol"]) {
+    await cluster.cli("grant", user, "read,tail,ack,append", "conv/");
+    await cluster.cli("grant", user, "read,tail,ack", "inbox/" + user);
+  }
   const token = (await cluster.cli("key", "create", "phone", "--principal=alice")).trim();
   // Node takes further authorities only when it starts.
   const env = { NODE_EXTRA_CA_CERTS: cluster.ca, GATEWAY: cluster.gateway, TOKEN: token, SECRET: secret };

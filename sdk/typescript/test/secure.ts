@@ -31,8 +31,8 @@ async function renewsItsToken(dial: Dialer, name: string): Promise<void> {
     dials++;
     return dial({ ...listener, frame: (f) => (f.welcome && welcomes.add(f), listener.frame(f)) });
   };
-  const token = () => jwt("alice", dials === 0 ? 10 : 600);
-  const device = await Device.open({ user: "alice", device: name, store: new Memory(), dial: counted, token });
+  const token = () => jwt("carol", dials === 0 ? 10 : 600);
+  const device = await Device.open({ user: "carol", device: name, store: new Memory(), dial: counted, token });
   await welcomes.find(() => welcomes.all.length === 2);
   await device.follow("conv/renewed/" + name, Priority.Followed);
   await device.send("conv/renewed/" + name, { payload: "hello" });
