@@ -16,6 +16,7 @@ $(SDK_RELEASED)/sdk:
 	mkdir -p $(SDK_RELEASED)
 	git archive --output $(SDK_RELEASED).tar $(SDK_RELEASE) sdk/java sdk/python sdk/node rpc/tidemarkv1
 	tar -xf $(SDK_RELEASED).tar -C $(SDK_RELEASED)
+	patch --directory $(SDK_RELEASED) --strip 1 --quiet <sdk/upgrade-steps.patch
 
 include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk examples/channels/channels.mk
 

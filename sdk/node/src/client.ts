@@ -443,7 +443,7 @@ export class Client {
     return this.#write("updateBlocks", request, options);
   }
 
-  /** Returns all `users` that a user has blocked. Only that user may ask, so a backend passes its `token`. */
+  /** Returns all `users` that a user has blocked. It needs that user's `token`, or the verb backup. */
   async listBlocks(user: string, options?: ReadOptions): Promise<pb.ListBlocksResponse> {
     is.text("user", user);
     return this.call("listBlocks", { user }, options);

@@ -99,7 +99,7 @@ class Dialogs(Services):
 
     @checked
     async def list_blocks(self, user: str, **options: Unpack[ReadOptions]) -> pb.ListBlocksResponse:
-        """Returns all `users` that a user has blocked. Only that user may ask, so a backend passes its `token`."""
+        """Returns all `users` that a user has blocked. It needs that user's `token`, or the verb backup."""
         reply: pb.ListBlocksResponse = await self._call(pb.ListBlocksRequest(user=user), options)
         return reply
 

@@ -67,7 +67,7 @@ class TagsIT {
     assertEquals(List.of(1L), threads.stream().map(tidemark.api.Thread::getRootSeqId).toList());
 
     client.blocks("bob").block("alice");
-    assertFails(Reason.PERMISSION_DENIED, () -> client.blocks("bob").list());
+    assertEquals(List.of("alice"), client.blocks("bob").list().getUsersList());
     assertFails(Reason.PERMISSION_DENIED, () -> say());
     client.blocks("bob").unblock("alice");
     say();
