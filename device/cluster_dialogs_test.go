@@ -142,3 +142,28 @@ func TestClusterRefusalsEndWithTheirReason(t *testing.T) {
 		})
 	})
 }
+
+func TestClusterDevicesKnowAConversationByItsDialog(t *testing.T) {
+	byEachTransport(t, func(t *testing.T, c *cluster, dial device.Dialer) {
+		c.join(room, "bob")
+		phone := newApp(t, dial, "bob", "phone").start()
+		must.Get(0, phone.Sync(within(t)))
+		// No entry of the inbox tells of the dialog in room/1, and the user has none in orders/1.
+		c.join("room/1", "bob")
+		inbox := tidemark.RecipientChange{Add: []tidemark.TimelineID{"inbox/bob"}}
+		must.Get(c.sdk.SetRecipients(within(t), "orders/1", inbox))
+		join := tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}, FanOut: new(true)}
+		must.Get(c.sdk.SetParticipants(within(t), "room/2", join))
+		for _, id := range []tidemark.TimelineID{"room/1", "orders/1", "room/2"} {
+			c.write(id, string(id))
+		}
+		must.Get(0, phone.Sync(within(t)))
+		var places []string
+		for _, e := range phone.told(device.Arrived, 3) {
+			places = append(places, e.Timeline)
+		}
+		if slices.Sort(places); !slices.Equal(places, []string{"inbox/bob", "room/1", "room/2"}) {
+			t.Errorf("the messages have arrived in %q", places)
+		}
+	})
+}

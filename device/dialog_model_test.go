@@ -217,7 +217,7 @@ func (m *model) updateDialog(u *pb.DialogUpdate) (reason string) {
 func (m *model) noticeable() modelToken {
 	all := m.dialogs()
 	for id, d := range all {
-		if strings.HasPrefix(id, "conv/") {
+		if hasFanOut(id) {
 			d.LastSeqId, d.Unread, d.ActiveAt, d.Preview.Newest = 0, 0, nil, nil
 			d.UnreadMentions, d.NextMentionSeqId, d.Digest, d.Hidden = 0, 0, nil, false
 		}

@@ -62,3 +62,12 @@ func TestAStoreWithShelvesOpensWhole(t *testing.T) {
 	all, _ := w.window(hall, View{Count: 200})
 	w.require(len(all.Messages) == 166 && !all.Loading, "the window is %s", describeWindow(all))
 }
+
+// The inbox of this store has the content of both messages of room/1. The user has cleared the first.
+func TestAStoreWithCopiesOfAConversationDropsThem(t *testing.T) {
+	w := openFixture("store-with-copies")
+	w.storesText("text-m1", true)
+	w.restart()
+	w.storesText("text-m1", false)
+	w.displays(w.observe("room/1", View{Count: 9}), "[2]")
+}

@@ -47,9 +47,14 @@ func (m *model) noteGap(entry *pb.Message) {
 
 func isMine(m *pb.Message) bool { return tidemark.UserOf(m.Sender) == me }
 
+// hasFanOut reports whether the user is among the recipients of a timeline.
+func hasFanOut(id string) bool {
+	return strings.HasPrefix(id, "conv/") || strings.HasPrefix(id, "room/")
+}
+
 func (m *model) reachesInbox(entry *pb.Message) bool {
 	switch l := m.logs[entry.Timeline]; {
-	case !strings.HasPrefix(entry.Timeline, "conv/"):
+	case !hasFanOut(entry.Timeline):
 		return false
 	case l.removed:
 		return entry.GetRevises().GetRedacted()

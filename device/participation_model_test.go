@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
 	"tidemark/device/internal/record"
@@ -82,6 +83,9 @@ func (m *model) listed(id string, r *pb.ListCursorsRequest) *pb.Cursor {
 	c.Reader = r.GetReader()
 	c.FloorSeqId = l.cursors[c.Reader].floor
 	c.DeliveredSeqId = l.cursors[c.Reader].delivered
+	if _, has := l.cursors[c.Reader]; has {
+		c.UpdatedAt = &timestamppb.Timestamp{Seconds: 1_800_000_000}
+	}
 	if r.WithPreviews {
 		role := pb.ParticipantRole_value["PARTICIPANT_ROLE_"+strings.ToUpper(l.role)]
 		c.Preview = &pb.Preview{Newest: m.newest(id), Role: pb.ParticipantRole(role)}

@@ -87,6 +87,7 @@ func (r *Replica) request() {
 		return
 	}
 	r.dialogs.Prepare()
+	r.stream.AskSources()
 	n := r.findNeeds()
 	if r.isDue(link.Subscribing, n.subscribe) {
 		r.fetch.Subscribe(n.subscribe[:min(len(n.subscribe), link.MaxSubscribes)])

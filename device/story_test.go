@@ -226,6 +226,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, channelStories)
 	maps.Copy(all, returnStories)
 	maps.Copy(all, actStories)
+	maps.Copy(all, roomStories)
 	return all
 }
 

@@ -113,8 +113,8 @@ func (x *Fetcher) takeCatchUp(p pulled, part *pb.SyncTimeline) {
 		a.Messages = 0
 	}
 	for _, m := range part.GetMessages() {
-		if a.Messages > 1 && record.IsAloud(m) { // 0 would skip even if only reactions are left
-			a.Messages--
+		if a.Messages > 1 && record.IsAloud(m) && m.GetSeqId() <= t.Complete {
+			a.Messages-- // but not to 0, which would skip even if only reactions are left
 		}
 	}
 }

@@ -29,11 +29,6 @@ func (l *Ledger) IsFeed(id string) bool {
 	return id == l.Inbox() || !l.Config.WithoutPushes && (id == Broadcast || id == l.deviceInbox())
 }
 
-// IsConversation reports whether a timeline's messages are taken out of the inbox.
-func (l *Ledger) IsConversation(id string) bool {
-	return strings.HasPrefix(id, l.Config.Conversations)
-}
-
 // MayHaveDialog reports whether a timeline can be in the user's list.
 func (l *Ledger) MayHaveDialog(id string) bool {
 	return tidemark.TimelineID(id).HasDialogs() && !l.IsFeed(id)

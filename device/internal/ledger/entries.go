@@ -102,11 +102,6 @@ func (l *Ledger) Put(t *Timeline, m *pb.Message) {
 	t.Intervals = t.Intervals.With(record.Only(m.GetSeqId()))
 }
 
-// RefersToConversation reports whether an entry is an inbox's reference to a conversation.
-func (l *Ledger) RefersToConversation(m *pb.Message) bool {
-	return m.GetSource() != nil && l.IsConversation(m.GetSource().GetTimeline())
-}
-
 // noteCopy follows an inbox entry that is stored with the content of its source.
 func (l *Ledger) noteCopy(m *pb.Message) {
 	if source := l.Timelines[m.GetSource().GetTimeline()]; source != nil && !m.GetSource().GetGone() {

@@ -31,6 +31,9 @@ type Ledger struct {
 	Resting map[string]record.Priority
 	// Blocked has the users whose mentions do not count, in byte order. The part blocks sets it.
 	Blocked []string
+	sources sources
+	// unreviewed has the conversations that the store was opened with, and that lack Timeline.Conversation.
+	unreviewed []string
 
 	// These belong to one step. written has the messages that the store gets, by timeline and SeqId.
 	Now     time.Time
@@ -43,7 +46,7 @@ type Ledger struct {
 // Open reads a store.
 func Open(store record.Store, c record.Config) (*Ledger, error) {
 	l := &Ledger{Config: c, Store: store, Timelines: map[string]*Timeline{}, Pending: map[string]*Timeline{}}
-	l.ChangedSinceList = map[string]bool{}
+	l.ChangedSinceList, l.sources = map[string]bool{}, newSources()
 	return l, l.load()
 }
 
@@ -57,6 +60,9 @@ func (l *Ledger) load() (err error) {
 		err := record.Decode(value, &stored)
 		t := &Timeline{Timeline: stored.Timeline}
 		l.Timelines[key[len(record.TimelinePrefix):]] = t
+		if l.lacksMark(t) {
+			l.unreviewed = append(l.unreviewed, t.ID)
+		}
 		if stored.Shelved {
 			shelved = append(shelved, t)
 		}
@@ -163,6 +169,9 @@ func (l *Ledger) storeEncoded(t timelineRecord, encoded []byte) {
 
 // Forget removes a timeline with all its records.
 func (l *Ledger) Forget(t *Timeline) {
+	if t.Conversation { // the inbox still brings its redactions
+		l.sources.hasDialog[t.ID] = true
+	}
 	l.Drop(t, record.Everything)
 	l.storeShelves(t, nil)
 	t.Turn++
@@ -190,6 +199,7 @@ func (l *Ledger) WakeAt(at time.Time) {
 
 // Reconnect adds the feeds, and forgets what held for the last connection.
 func (l *Ledger) Reconnect() {
+	l.sources = newSources()
 	l.addFeed(l.Inbox(), true)
 	if !l.Config.WithoutPushes {
 		l.addFeed(l.deviceInbox(), false)

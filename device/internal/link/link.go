@@ -34,6 +34,7 @@ const (
 	Confirming    = "confirm"
 	Blocking      = "blocks"
 	Identifying   = "identify"
+	Classifying   = "classify"
 
 	ListingAudience = "audience"
 )

@@ -110,6 +110,9 @@ type Timeline struct {
 	// its references.
 	Bytes  int64  `json:"bytes,omitempty"`
 	Pruned uint64 `json:"pruned,omitempty"`
+	// Conversation says that the user has had a dialog here, although the id lacks Config.Conversations. The inboxes
+	// then store no content of the timeline's messages.
+	Conversation bool `json:"conversation,omitempty"`
 	// Digest is that of Complete, or empty if it is not known.
 	Digest []byte `json:"digest"`
 	Doubt  Doubt  `json:"doubt"`

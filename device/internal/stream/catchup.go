@@ -26,10 +26,13 @@ func (s *Stream) TakeCatchUp(t *ledger.Timeline, entries []*pb.Message, end *pb.
 		s.skipKeeping(t, entries, end)
 		return
 	}
+	for _, m := range entries {
+		s.ledger.AwaitsSource(m) // one request then serves the whole answer
+	}
 	for i, m := range entries {
 		s.cross(t, m.GetSeqId()-1, previous[i])
 		s.Take(t, m)
-		if t.Frozen() {
+		if t.Frozen() || t.Complete < m.GetSeqId() { // the next pull brings the rest again
 			return
 		}
 	}

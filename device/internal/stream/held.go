@@ -31,10 +31,11 @@ func (s *Stream) hold(t *ledger.Timeline, m *pb.Message) bool {
 	} else if s.ledger.IsParticipation(m) {
 		id = m.GetAttributes()["timeline"]
 	}
-	if id == "" || !s.awaitsDialog(id) {
+	unknown := s.ledger.AwaitsSource(m)
+	if !unknown && (id == "" || !s.awaitsDialog(id)) {
 		return false
 	}
-	if !s.link.Dialogs && !s.ledger.Timelines[id].Stale {
+	if !unknown && !s.link.Dialogs && !s.ledger.Timelines[id].Stale {
 		s.ledger.Change(id).Stale = true
 	}
 	if !slices.Contains(s.held, t) {

@@ -81,6 +81,7 @@ func (s *Stream) take(t *ledger.Timeline, m parkedMessage) {
 	}
 	h := s.holeOf(t)
 	h.lastPush = s.ledger.Now
+	s.ledger.AwaitsSource(m.Message) // one request then serves all that is parked
 	switch before, parked := h.parked[seq]; {
 	case parked && before.derived:
 		h.parked[seq] = m

@@ -5,8 +5,9 @@ export interface Config {
   user: string;
   device: string;
   /**
-   * Begins the id of each timeline whose messages are taken out of the inbox; by default "conv/". The inbox keeps only
-   * a reference to those. Its other entries arrive as its own messages.
+   * A timeline in which the user has a dialog is a conversation: its messages are taken out of the inbox, which keeps
+   * only a reference to them. Other entries of the inbox arrive as its own messages. This option begins the id of each
+   * timeline that is a conversation even without a dialog; by default "conv/".
    */
   conversations?: string;
   /** These end the sending of an operation, by whichever comes first. 0 is no bound. */

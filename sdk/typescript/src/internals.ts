@@ -12,6 +12,8 @@ export interface TimelineInternals {
   bytes?: number;
   /** @internal How far an inbox has dropped its references. */
   pruned?: number;
+  /** @internal The user has had a dialog here, although the id lacks the prefix. Inboxes store none of its content. */
+  conversation?: boolean;
   /** @internal That of complete in base64, or empty if it is not known. */
   digest: string;
   /** @internal Why the timeline has to be compared with the cluster's. */

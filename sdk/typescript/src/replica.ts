@@ -8,6 +8,7 @@ import { span, type Interval } from "./intervals.js";
 import { outdated } from "./operation.js";
 import { reweigh } from "./parts/ledger/bytes.js";
 import { refuse, renew } from "./parts/ledger/changes.js";
+import { reviewConversations } from "./parts/ledger/conversations.js";
 import { Ledger } from "./parts/ledger/ledger.js";
 import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
 import { recount } from "./parts/ledger/unread.js";
@@ -418,6 +419,7 @@ export class Replica {
       await input(p);
       await p.stream.release();
       await p.dialogs.review();
+      await reviewConversations(p.ledger);
       await p.expiry.reviewLifetimes();
       await p.space.review();
       if (p.outbox.takeMuteChange()) p.settings.outdate();
@@ -473,6 +475,8 @@ async function beginLink(p: Parts, welcome: Welcome, v2: boolean): Promise<void>
   p.channels.reset();
   p.marks.reset();
   p.reports.reset();
+  p.ledger.hasDialog.clear();
+  p.ledger.unknownSources.clear();
   await addFeed(p, p.ledger.inbox, true);
   if (!p.ledger.config.withoutPushes) {
     await addFeed(p, p.ledger.deviceInbox, false);

@@ -1,11 +1,10 @@
 import type { Parts } from "./assemble.js";
 import { compareText } from "./encoding.js";
-import { maxCursors } from "./parts/dialogs/cursors.js";
 import { mayBeHidden } from "./parts/dialogs/fallback.js";
 import { isPulledOnly } from "./parts/fetch/ranks.js";
 import { frozen, hasUnsentMarks, history, type Tracked } from "./parts/ledger/tracked.js";
 import { hasCounts } from "./parts/ledger/viewing.js";
-import type { RequestKind } from "./parts/link/link.js";
+import { maxCursors, type RequestKind } from "./parts/link/link.js";
 import { maySkip, mustProbe } from "./parts/stream/behind.js";
 import { Doubt, Priority } from "./timeline.js";
 
@@ -74,6 +73,7 @@ export async function request(p: Parts): Promise<void> {
   }
   if (p.copies.unsure) return;
   p.dialogs.prepare();
+  p.holes.askSources();
   const needs = findNeeds(p);
   const ifDue = <T>(kind: RequestKind, send: (timelines: Tracked[]) => T, need: Need = kind) =>
     needs.has(need) && !p.link.busy.has(kind) && send(needs.get(need)!);

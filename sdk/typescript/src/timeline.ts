@@ -140,7 +140,7 @@ export const optionalFields = [
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
   "unsentFollows", "revived", "hiddenTo", "direct", "newestBlocked", "notificationLevel",
   "timerSeconds", "timers", "blanks", "blankMillis", "unsummed", "termless",
-  "channel", "quietReactions", "reactionKeys", "reactionsPerUser", "quietRun",
+  "channel", "quietReactions", "reactionKeys", "reactionsPerUser", "quietRun", "conversation",
 ] as const;
 
 /** Role is what a participant may do. */

@@ -75,3 +75,12 @@ test("a store with shelves opens whole, and a mark does not write them again", a
   assert.deepEqual([...puts.keys()], ["tconv/hall"]);
   assert.ok(puts.get("tconv/hall")!.length < JSON.stringify(timeline).length / 2);
 });
+
+test("a store whose inbox has the content of a conversation's messages drops it", async () => {
+  const player = await playerOf("store-with-copies");
+  const texts = async (id: string) => (await player.replica.messages(id)).filter((m) => m.payload).length;
+  await player.open();
+  assert.deepEqual([await texts("inbox/alice"), await texts("room/1")], [2, 1]);
+  await player.play({ at: 0, do: "restart" });
+  assert.deepEqual([await texts("inbox/alice"), await texts("room/1")], [0, 1]);
+});

@@ -6,7 +6,7 @@ import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
 import { countStored, noReplies, setTally } from "../ledger/unread.js";
 import { outdateMarks } from "../ledger/viewing.js";
-import type { Link } from "../link/link.js";
+import { maxCursors, type Link } from "../link/link.js";
 import type { Marks } from "../marks/marks.js";
 import type { Outbox } from "../outbox/outbox.js";
 import type { Restore } from "../outbox/restore.js";
@@ -16,9 +16,6 @@ import type { Resets } from "../stream/resets.js";
 import type { Stream } from "../stream/stream.js";
 import { takeThreads } from "../threads/threads.js";
 import { Roll } from "./roll.js";
-
-/** Bounds the cursors of one request. */
-export const maxCursors = 400;
 
 /**
  * How many previews a connection asks for by name at first. Such an answer has one page, and fails if they do not

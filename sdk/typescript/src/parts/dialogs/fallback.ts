@@ -5,11 +5,11 @@ import { span } from "../../intervals.js";
 import { mayPass } from "../../problems.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
-import type { Link } from "../link/link.js";
+import { maxCursors, type Link } from "../link/link.js";
 import type { Marks } from "../marks/marks.js";
 import type { Resets } from "../stream/resets.js";
 import type { Stream } from "../stream/stream.js";
-import { maxCursors, withPreviews, type Cursors } from "./cursors.js";
+import { withPreviews, type Cursors } from "./cursors.js";
 
 /** Fallback reads the list without dialogs. */
 export class Fallback {

@@ -96,8 +96,9 @@ export class Pulls {
     }
     await this.catchUps.take(t, messages, caught_up);
     const a = t.allowance;
+    const taken = messages.filter((m) => isAloud(m) && seqOf(m) <= t.complete).length;
     // An allowance of 0 skips even if only reactions are left.
-    if (a?.messages) a.messages = caught_up.skipped ? 0 : Math.max(1, a.messages - messages.filter(isAloud).length);
+    if (a?.messages) a.messages = caught_up.skipped ? 0 : Math.max(1, a.messages - taken);
   }
 
   async #merge(asked: Pulled[], isCurrent: (id: string) => boolean, answer: SyncResponse): Promise<void> {

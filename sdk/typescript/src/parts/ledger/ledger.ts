@@ -46,6 +46,11 @@ export class Ledger {
   readonly changedSinceList = new Set<string>();
   /** The users whose mentions do not count. The part blocks sets it. */
   blocked: ReadonlySet<string> = new Set();
+  /** What this connection has learnt about the timelines that inbox entries refer to, and those yet to ask about. */
+  readonly hasDialog = new Map<string, boolean>();
+  readonly unknownSources = new Set<string>();
+  /** The conversations that the store was opened with, and that lack Timeline.conversation. */
+  unreviewed: Tracked[] = [];
   readonly shelves = new Shelves();
   /** How far the time of a step is ahead of the device's clock. */
   setBack = 0;
@@ -75,6 +80,7 @@ export class Ledger {
       if (previews.has(t.id)) t.newest = previews.get(t.id);
       this.timelines.set(t.id, track(t, t));
     }
+    this.unreviewed = [...this.timelines.values()].filter((t) => this.lacksMark(t));
   }
 
   /** Reports whether the device follows a timeline by itself. Such a one has no count and is in no list. */
@@ -82,8 +88,23 @@ export class Ledger {
     return id === this.inbox || (!this.config.withoutPushes && (id === broadcast || id === this.deviceInbox));
   }
 
-  isConversation(id: string): boolean {
+  #hasPrefix(id: string): boolean {
     return id.startsWith(this.config.conversations || "conv/");
+  }
+
+  /**
+   * Reports whether a timeline's messages are taken out of the inbox: the user has or has had a dialog there, or the id
+   * begins with the option `conversations`.
+   */
+  isConversation(id: string): boolean {
+    if (this.#hasPrefix(id) || this.hasDialog.get(id)) return true;
+    const t = this.timelines.get(id);
+    return !!t && !!(t.conversation || t.dialog?.exists || t.listed || t.role || t.left) && this.mayHaveDialog(id);
+  }
+
+  /** Reports whether the inboxes may still store the content of a conversation's messages. */
+  lacksMark(t: Tracked): boolean {
+    return !t.conversation && !this.#hasPrefix(t.id) && this.isConversation(t.id);
   }
 
   /** Returns the conversations of which the device stores any message. */

@@ -10,7 +10,10 @@ import { Progress, reportDelays, shiftOf } from "./progress.js";
 /** One request of each kind is in flight at a time, except opens and those of the outbox. */
 export type RequestKind =
   | "subscribe" | "unsubscribe" | "count" | "verify" | "pull" | "ack stored" | "ack read" | "audience" | "outbox"
-  | "select" | "open" | "confirm" | "blocks" | "identify";
+  | "select" | "open" | "confirm" | "blocks" | "identify" | "classify";
+
+/** Bounds the cursors of one request. */
+export const maxCursors = 400;
 
 type Answered = (answer: GatewayFrame) => void | Promise<void>;
 

@@ -2,6 +2,7 @@ import { follows } from "../../digest.js";
 import { seqOf, userOf } from "../../encoding.js";
 import { span } from "../../intervals.js";
 import type { CaughtUp, Message } from "../../wire.js";
+import { awaitsSource } from "../ledger/conversations.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { dropPreview, frozen, lastStored, type Tracked } from "../ledger/tracked.js";
 import { forgetViews } from "../ledger/viewing.js";
@@ -29,10 +30,11 @@ export class CatchUps {
     }
     if (t.id === this.ledger.inbox) this.#doubtEnds();
     if (end.skipped) return this.#skipKeeping(t, entries, end);
+    for (const m of entries) awaitsSource(this.ledger, m); // one request then serves the whole answer
     for (const [i, message] of entries.entries()) {
       this.gaps.cross(t, seqOf(message) - 1, previous[i]);
       await this.stream.take(t, { message });
-      if (frozen(t)) return;
+      if (frozen(t) || t.complete < seqOf(message)) return; // the next pull brings the rest again
     }
     this.gaps.cross(t, seqOf(end), end.digest);
     this.outbox.forgetSent(t);

@@ -1,10 +1,12 @@
-import { seqOf } from "../../encoding.js";
+import { compareText, seqOf } from "../../encoding.js";
 import { span, union, type Intervals } from "../../intervals.js";
+import { mayPass } from "../../problems.js";
 import { Priority } from "../../timeline.js";
 import type { Message } from "../../wire.js";
+import { awaitsSource } from "../ledger/conversations.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { history, longAgo, type Tracked } from "../ledger/tracked.js";
-import type { Link } from "../link/link.js";
+import { maxCursors, type Link } from "../link/link.js";
 
 /** Bounds the parked messages of all timelines. Beyond it only the height is kept. */
 const maxParked = 1024;
@@ -58,8 +60,9 @@ export class Holes {
     let id: string | undefined = t.id;
     if (this.ledger.refersToConversation(m)) id = m.source!.timeline;
     else if (this.ledger.isParticipation(m)) id = m.attributes?.timeline;
-    if (!id || !this.#awaitsDialog(id)) return false;
-    if (!this.link.dialogs && !this.ledger.timelines.get(id)!.stale) this.ledger.change(id)!.stale = true;
+    const unknown = awaitsSource(this.ledger, m);
+    if (!unknown && (!id || !this.#awaitsDialog(id))) return false;
+    if (!unknown && !this.link.dialogs && !this.ledger.timelines.get(id!)!.stale) this.ledger.change(id)!.stale = true;
     if (!this.held.includes(t)) this.held.push(t);
     return true;
   }
@@ -68,6 +71,24 @@ export class Holes {
   holds(t: Tracked): boolean {
     return this.held.includes(t) || this.#awaitsDialog(t.id) ||
       (t.id === this.ledger.inbox && this.link.dialogs && !this.link.hasState);
+  }
+
+  /**
+   * Asks whether the user has a dialog in the timelines whose references wait in the inbox. The list cannot tell: it is
+   * read only when the inbox has caught up. A dialog is the user's own cursor.
+   */
+  askSources(): void {
+    const { unknownSources, hasDialog, config } = this.ledger;
+    if (unknownSources.size === 0 || this.link.busy.has("classify")) return;
+    const timelines = [...unknownSources].sort(compareText).slice(0, maxCursors);
+    this.link.ask("classify", { list_cursors: { reader: config.user, timelines } }, ({ list_cursors, problem }) => {
+      if (!list_cursors && mayPass(problem)) return this.link.pause(problem);
+      for (const id of timelines) {
+        unknownSources.delete(id);
+        hasDialog.set(id, false);
+      }
+      for (const c of list_cursors?.cursors ?? []) hasDialog.set(c.timeline!, !!c.updated_at);
+    });
   }
 
   #of(t: Tracked): Hole {
@@ -80,6 +101,7 @@ export class Holes {
     const hole = this.#of(t);
     const before = hole.parked.get(seqOf(m.message));
     hole.lastPush = this.ledger.now;
+    awaitsSource(this.ledger, m.message); // one request then serves all that is parked
     if (before ? !before.derived : this.#parked >= maxParked) return;
     hole.parked.set(seqOf(m.message), m);
     if (!before) this.#parked++;

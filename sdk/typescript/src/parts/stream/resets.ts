@@ -63,6 +63,7 @@ export class Resets {
 
   /** Removes a timeline from the device, with its messages and its operations. */
   forget(t: Tracked): void {
+    if (t.conversation) this.ledger.hasDialog.set(t.id, true); // the inbox still brings its redactions
     for (const op of this.outbox.operations) if (op.timeline === t.id) this.outbox.discard(op);
     this.ledger.drop(t, span(1));
     this.holes.unpark(t);
