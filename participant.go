@@ -131,7 +131,7 @@ type ParticipantChange struct {
 	AlwaysFanOut, ReadersReact, ModeratorsMentionAll *bool
 	// CollapsedThreads, Direct and PrivateDeletions do so too.
 	CollapsedThreads, Direct, PrivateDeletions *bool
-	// Messenger turns on what a messenger should have, unless the change sets it otherwise: CollapsedThreads,
+	// Messenger gives an older conversation what a new one has, unless the change sets it otherwise: CollapsedThreads,
 	// PrivateDeletions, ReadersReact, QuietReactions, and with fan-out AlwaysFanOut. Unless they are set already, it
 	// also sets ReactionLimits.PerUser to 8, and ChannelAbove to MaxRecipients.
 	Messenger bool

@@ -17,14 +17,18 @@ type appendOptions struct {
 	fanOut        tidemark.FanOut
 	advanceSender bool
 	ownLine       bool
+	skipSet       bool
 }
 
-// FanOut also delivers the message to the inboxes of the timeline's recipient set, in the same log
-// entry; see [Client.SetRecipients]. Each inbox gets a reference to the message. A retry never
-// delivers twice, even if the recipient set has changed since the first attempt.
+// FanOut delivers the message to the inboxes of the timeline's recipient set, in the same log entry. An append
+// without options does that too. It needs FanOut beside [FanOutTo], in a conversation without AlwaysFanOut, and for a
+// set that has not changed since release 0.6. A retry never delivers twice, even if the set has changed meanwhile.
 func FanOut() AppendOption { return func(o *appendOptions) { o.fanOut.Recipients = true } }
 
-// FanOutTo also delivers the message to the given inboxes: up to 1,000, each named once.
+// WithoutFanOut keeps the message out of the recipient set of a timeline that is no conversation.
+func WithoutFanOut() AppendOption { return func(o *appendOptions) { o.skipSet = true } }
+
+// FanOutTo delivers the message to the given inboxes: up to 1,000, each named once.
 func FanOutTo(inboxes ...tidemark.TimelineID) AppendOption {
 	return func(o *appendOptions) { o.fanOut.Inboxes = append(o.fanOut.Inboxes, inboxes...) }
 }
@@ -174,6 +178,7 @@ func (d *Draft) complete(prefix string, o appendOptions) (a wire.Append, err err
 		}
 	}
 	a = wire.Append{Expected: o.expected, FanOut: o.fanOut, AdvanceSender: o.advanceSender, OwnLine: o.ownLine}
+	a.SkipSet = o.skipSet
 	if a.Draft, err = d.Tidemark(); err != nil {
 		return a, err
 	}

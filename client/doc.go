@@ -25,7 +25,7 @@
 //		fmt.Println("appended as", sent.SeqID)
 //
 //		// Read the newest 50 messages.
-//		page, err := c.Read(ctx, "conv/7", client.Newest(50), client.MessagesOnly())
+//		page, err := c.Read(ctx, "conv/7", client.Newest(50))
 //		check(err)
 //		for _, message := range page.Messages {
 //			fmt.Printf("%d %s: %s\n", message.SeqID, message.Sender, message.Payload)

@@ -192,7 +192,7 @@ func requestOf(a *wire.Append) *pb.AppendRequest {
 		AdvanceSenderCursor: a.AdvanceSender,
 		AdvanceOwnLine:      a.OwnLine,
 	}
-	if !a.FanOut.None() {
+	if !a.FanOut.None() || a.SkipSet {
 		request.FanOut = &pb.FanOut{Recipients: a.FanOut.Recipients, Inboxes: names(a.FanOut.Inboxes)}
 	}
 	if a.Draft.ClientTime != tidemark.NoTime {

@@ -56,7 +56,7 @@ func (w *walk) run(ctx context.Context, yield func(Message, error) bool) {
 	for {
 		w.request.Limit = w.pageSize()
 		page, err := w.c.read(ctx, w.request)
-		if err == nil && !w.options.filters() {
+		if err == nil && !w.options.filters() && !w.options.backward() { // a backward read has only messages
 			err = w.check(page)
 		}
 		if err != nil {
@@ -116,8 +116,6 @@ func (w *walk) check(page *Page) error {
 			want = page.Messages[i-1].SeqID + 1
 		case w.last == 0:
 			continue
-		case w.options.backward():
-			want = w.last - tidemark.SeqID(len(page.Messages))
 		default:
 			want = max(w.last+1, page.Timeline.First, page.Floor)
 		}

@@ -77,7 +77,7 @@ func ToTime(t time.Time) ReadOption {
 
 // MessagesOnly reads the messages that a screen draws, without the entries of edits, reactions, recalls and expiries.
 // An edited message has its newest content, and a recalled one stays without content. A page may end early: see
-// [Page.Next].
+// [Page.Next]. A backward read implies it, unless it has [Tagged].
 func MessagesOnly() ReadOption {
 	return readOption(func(o *readOptions) { o.request.MessagesOnly = true })
 }
@@ -129,7 +129,7 @@ func As(reader tidemark.ReaderID) ReadOption {
 	return readOption(func(o *readOptions) { o.request.Reader = string(reader) })
 }
 
-// Page is a run of messages of one timeline. It is contiguous unless the read selects messages.
+// Page is a run of messages of one timeline. It is contiguous unless the read selects messages or goes backward.
 type Page struct {
 	// Messages are in ascending order of SeqID, in either direction of the read. Several messages
 	// share one allocation of up to 32 KiB. Copy a message to keep it without its neighbours.

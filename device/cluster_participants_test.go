@@ -8,6 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
 )
@@ -41,7 +42,8 @@ func (m *messenger) app(user, name string) *app {
 }
 
 func (m *messenger) add(id tidemark.TimelineID, joins ...tidemark.Join) {
-	must.Get(m.sdk.SetParticipants(within(m.t), id, tidemark.ParticipantChange{Add: joins}))
+	ctx := within(m.t)
+	must.Get(m.sdk.SetParticipants(ctx, id, bare.IfNew(ctx, m.sdk, id, tidemark.ParticipantChange{Add: joins})))
 }
 
 func (m *messenger) remove(id tidemark.TimelineID, users ...tidemark.Principal) {

@@ -23,5 +23,8 @@ func (d *AppendDecoder) Decode(command []byte) (*Append, error) {
 	if a := &d.command.append; a.Participant || a.BoundCursors || a.AsUser {
 		return nil, fmt.Errorf("%w: the append has a field that only a leader sets", tidemark.ErrCorrupt)
 	}
+	if d.command.append.SkipSet { // replicas below LevelDelivery would stop
+		return nil, fmt.Errorf("%w: the append has a value that needs a feature level", tidemark.ErrNewerFormat)
+	}
 	return &d.command.append, nil
 }

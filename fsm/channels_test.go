@@ -135,7 +135,7 @@ func TestWhatAChannelAnnounces(t *testing.T) {
 		b.next(fanOutTo(team, fmt.Sprint("m", i)))
 	}
 	want("a step of a trim", []query.NewsKind{query.NewsTrimming}, Trim{team, rule4TrimMessages + 5}.Encode())
-	want("the switch", changed, teamChange(tidemark.ParticipantChange{FanOut: new(true)}))
+	want("the switch", changed, teamChange(tidemark.ParticipantChange{FanOut: new(true), AlwaysFanOut: new(false)}))
 	want("a silent message that no inbox of a small group gets", posted, silentOf("7").Encode())
 }
 

@@ -16,6 +16,8 @@ type Append struct {
 	// FanOut names the inboxes that get a reference to the message. A retry delivers nothing. It
 	// needs LevelFanOut.
 	FanOut tidemark.FanOut
+	// SkipSet says that the caller gave a FanOut, although it is empty. It needs LevelDelivery.
+	SkipSet bool
 	// AdvanceSender moves the read mark of the sender's own cursor to the message. It needs
 	// LevelFanOut.
 	AdvanceSender bool

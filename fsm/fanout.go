@@ -191,7 +191,10 @@ func (t *transition) setRecipients(c *SetRecipients) (SetRecipientsResult, error
 	if err := t.batch.SetRecipients(head.Number, after); err != nil {
 		return SetRecipientsResult{}, err
 	}
-	return SetRecipientsResult{Version: after.Version, Count: uint64(len(next))}, nil
+	if t.batch.Level() >= LevelDelivery && !t.erasing { // an erasure is no decision of the set's owner
+		err = t.batch.Dialogs().DeliverAlways(head.Number)
+	}
+	return SetRecipientsResult{Version: after.Version, Count: uint64(len(next))}, err
 }
 
 // changed returns the set after a change, in byte order. It does not modify before.

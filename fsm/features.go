@@ -185,10 +185,10 @@ func (t *transition) afterAppend(
 // onEntry is called before a new message or its revision is delivered. toSet says that the whole recipient set gets it.
 func (t *transition) onEntry(m *tidemark.Message, toSet bool) error { return t.tellDialogs(m, toSet) }
 
-// fanOutOf returns the fan-out that an append asks for, or that its conversation does.
+// fanOutOf returns the fan-out that an append asks for, or that its timeline does.
 func (t *transition) fanOutOf(a *Append) (fanOut tidemark.FanOut, err error) {
 	if fanOut = a.FanOut; !fanOut.Recipients {
-		fanOut.Recipients, err = t.batch.Dialogs().AlwaysFansOut(a.Draft.Timeline)
+		fanOut.Recipients, err = t.batch.Dialogs().FansOut(a.Draft.Timeline, a.SkipSet || !fanOut.None())
 	}
 	if err == nil {
 		fanOut.Inboxes, err = blocking{t}.open(fanOut.Inboxes, a.Draft.Sender)

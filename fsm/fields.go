@@ -247,7 +247,7 @@ func (a *Append) fields(c *coder.Coder) {
 	coder.Instant(c, 6, &d.ClientTime, tidemark.NoTime)
 	coder.Optional(c, 7, &a.Expected)
 	coder.Payload(c, 8, &d.Payload)
-	coder.Flag(c, 9, &a.FanOut.Recipients)
+	coder.Choice(c, 9, &a.FanOut.Recipients, &a.SkipSet)
 	coder.Texts(c, 10, &a.FanOut.Inboxes)
 	coder.Flag(c, 11, &a.AdvanceSender)
 	coder.Flag(c, 12, &a.Participant)
@@ -367,7 +367,7 @@ func (r *Revise) fields(c *coder.Coder) {
 	}
 	a := draftField(c, &r.Draft)
 	if a.Expected != nil || !a.FanOut.None() || a.AdvanceSender || a.Participant || a.BoundCursors ||
-		a.OwnLine || a.AsUser || a.Draft.ClientTime != tidemark.NoTime {
+		a.OwnLine || a.AsUser || a.SkipSet || a.Draft.ClientTime != tidemark.NoTime {
 		c.Fail(fmt.Errorf("%w: revise has a draft with more than its content", tidemark.ErrCorrupt))
 	}
 	coder.Number(c, 2, &r.SeqID)

@@ -53,9 +53,8 @@ func (s scale) participantsGrowth(c *SetParticipants, e *query.Extent) raftlog.G
 		return raftlog.Adds
 	}
 	before, err := s.store.SettingsOf(c.Timeline)
-	after := before
-	applySettings(&after, &c.Change)
-	creates := e.First == 0 && after != before
+	after := settingsAfter(before, &c.Change, s.store.Level())
+	creates := e.First == 0 && (after != before || founds(&before, &c.Change, s.store.Level()))
 	fillsSet := before.WithoutFanOut && !after.WithoutFanOut
 	if err != nil || creates || fillsSet {
 		return raftlog.Adds

@@ -18,6 +18,7 @@ type modelTimeline struct {
 	messages   []modelMessage
 	cursors    map[tidemark.ReaderID]tidemark.Cursor
 	recipients map[tidemark.TimelineID]bool
+	delivers   bool
 	version    uint64
 	time       tidemark.Time
 	attributes map[string]string
@@ -167,7 +168,7 @@ func (m *model) delete(id tidemark.TimelineID) error {
 	line.deleted, line.version = true, 0
 	clear(line.cursors)
 	clear(line.attributes)
-	line.recipients = map[tidemark.TimelineID]bool{}
+	line.recipients, line.delivers = map[tidemark.TimelineID]bool{}, false
 	return nil
 }
 
@@ -262,7 +263,7 @@ func (m *model) append(a *Append, now tidemark.Time) (tidemark.SeqID, error) {
 	line := m.timeline(a.Draft.Timeline, now)
 	seq := line.add(a.Draft, now, nil)
 	targets := map[tidemark.TimelineID]bool{}
-	if a.FanOut.Recipients {
+	if a.FanOut.Recipients || (line.delivers && a.FanOut.None() && !a.SkipSet) {
 		maps.Copy(targets, line.recipients)
 	}
 	sent := &line.messages[seq-1]
@@ -451,7 +452,7 @@ func (m *model) setRecipients(c *SetRecipients, now tidemark.Time) (version uint
 		return before.version, nil
 	}
 	line := m.timeline(c.Timeline, now)
-	line.recipients = after
+	line.recipients, line.delivers = after, m.level >= LevelDelivery
 	line.version++
 	return line.version, nil
 }

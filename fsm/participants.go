@@ -76,6 +76,8 @@ type participantPlan struct {
 	// before and after are the conversation around the change. after has the old version.
 	before, after tidemark.Conversation
 	edits         []participantEdit
+	// founds says that the timeline becomes a conversation, even if all its settings are off.
+	founds bool
 	// strays are users to remove who are no participants, but may have an inbox in the set, or cursors.
 	strays     []tidemark.Principal
 	recipients pebblestore.RecipientEdit
@@ -88,7 +90,7 @@ type participantEdit struct {
 	markRead      bool
 }
 
-func (p *participantPlan) changes() bool { return len(p.edits) > 0 || p.after != p.before }
+func (p *participantPlan) changes() bool { return p.founds || len(p.edits) > 0 || p.after != p.before }
 
 // setParticipants applies one SetParticipants.
 func (t *transition) setParticipants(c *SetParticipants) (result SetParticipantsResult, err error) {
@@ -130,7 +132,8 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 	if expected := change.ExpectedVersion; expected != nil && *expected != p.before.Version {
 		return p, refuse(&tidemark.VersionConflictError{Expected: *expected, Version: p.before.Version})
 	}
-	applySettings(&p.after, change)
+	p.founds = founds(&p.before, change, t.batch.Level())
+	p.after = settingsAfter(p.before, change, t.batch.Level())
 	if err := t.planEdits(c, &p); err != nil {
 		return p, err
 	}

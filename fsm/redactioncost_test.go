@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/bare"
 )
 
 func redactionIn(id tidemark.TimelineID, seq tidemark.SeqID) []byte {
@@ -156,6 +157,7 @@ func TestARevisionWeighsEachInboxOnce(t *testing.T) {
 		}
 		return SetParticipants{Timeline: "conv/1", Change: change}.Encode()
 	}
+	b.next(SetParticipants{Timeline: "conv/1", Change: bare.Change(tidemark.ParticipantChange{})}.Encode())
 	b.next(joinOf("conv/1", crowdOf("u", 100)...), fanOutTo("conv/1", "1"), fanOutTo("conv/1", "2"))
 	b.wantWeight("an edit", Revise{Draft: draft("conv/1", "edit", "new"), SeqID: 1}.Encode(), 0)
 	b.wantWeight("a recall", redactionIn("conv/1", 1), 0)
@@ -171,7 +173,7 @@ func TestAnErasedQuietReactionIsLight(t *testing.T) {
 	t.Parallel()
 	for _, quiet := range []bool{true, false} {
 		b := newDialogBench(t, Level)
-		settings := tidemark.ParticipantChange{AlwaysFanOut: new(true), QuietReactions: &quiet}
+		settings := bare.Change(tidemark.ParticipantChange{AlwaysFanOut: new(true), QuietReactions: &quiet})
 		b.next(joinOf(tagged, append(crowdOf("u", 100), "ann", "bob")...), taggedSettings(settings).Encode(),
 			taggedBy("ann", 1).Encode(), taggedBy("bob", 2, "react/1/x").Encode(),
 			taggedBy("bob", 3, "react/1/y").Encode(), removalOf(tagged, "u1"))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/internal/testbed/bare"
 )
 
 const (
@@ -21,9 +22,9 @@ var sceneUsers = []string{"mona", "walt", "rita", "hugo", "lars", "otto"}
 // inGroup has the moderator mona, the reader rita, and the writers walt, hugo and lars. The messages 1 and 2 are hidden
 // from lars, who has joined after them. otto takes no part.
 var inGroup = scene{
-	roomChange(tidemark.ParticipantChange{Add: []tidemark.Join{
+	roomChange(bare.Change(tidemark.ParticipantChange{Add: []tidemark.Join{
 		{User: "mona", Role: tidemark.Moderator}, {User: "rita", Role: tidemark.Reader}, {User: "walt"}, {User: "hugo"},
-	}}),
+	}})),
 	postBy("hugo", "m1"),
 	postBy("walt", "m2"),
 	roomJoin("lars", tidemark.Writer),

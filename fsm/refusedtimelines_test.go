@@ -122,7 +122,9 @@ func TestRefusedRecipients(t *testing.T) {
 		}, {
 			name: "a full set", in: full, command: add("a"), once: remove(many[0]), invalid: "add", says: "10001 recipients",
 		}, {
-			name: "a full set for a participant", in: full, command: roomJoin("walt", 0), once: remove(many[0]),
+			name:    "a full set for a participant",
+			in:      full.then(roomChange(tidemark.ParticipantChange{ChannelAbove: new(uint64)})),
+			command: roomJoin("walt", 0), once: remove(many[0]),
 			invalid: "fan_out", says: "10001 inboxes",
 		}, {
 			name: "a participant's inbox", in: inGroup.then(add("inbox/otto")), command: remove("inbox/walt"), twin: remove("inbox/otto"),

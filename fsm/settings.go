@@ -7,6 +7,10 @@ import (
 	"tidemark/internal/api/settings"
 )
 
+// LevelDelivery gives a new conversation the settings of a messenger, and delivers a plain append to a recipient set
+// that has changed at this level. It adds Append.SkipSet.
+const LevelDelivery uint32 = 22
+
 // rule20ReactionsPerUser is what a messenger allows each user on one message.
 const rule20ReactionsPerUser = 8
 
@@ -21,19 +25,31 @@ func checkSettings(change *tidemark.ParticipantChange) error {
 	return nil
 }
 
-// applySettings gives a conversation the settings that a change names.
-func applySettings(c *tidemark.Conversation, change *tidemark.ParticipantChange) {
-	applyNamed(c, change)
-	if change.Messenger {
+// founds reports whether a change makes a conversation with the settings of a messenger. A setting that it turns off
+// must do so too, or the first join would turn that setting on.
+func founds(before *tidemark.Conversation, change *tidemark.ParticipantChange, level uint32) bool {
+	return level >= LevelDelivery && before.Version == 0 &&
+		(len(change.Add) > 0 || change.Messenger || settings.Level(change) != 0)
+}
+
+// settingsAfter returns a conversation with the settings that a change gives it at a feature level.
+func settingsAfter(c tidemark.Conversation, change *tidemark.ParticipantChange, level uint32) tidemark.Conversation {
+	before := c
+	applyNamed(&c, change)
+	if change.Messenger || founds(&before, change, level) {
 		c.CollapsedThreads = true
 		c.PrivateDeletions = true
-		c.ReadersReact = true
+		c.ReadersReact = change.Messenger || !c.WithoutFanOut
 		c.QuietReactions = true
 		c.AlwaysFanOut = c.AlwaysFanOut || !c.WithoutFanOut
 		c.ReactionLimits.PerUser = cmp.Or(c.ReactionLimits.PerUser, rule20ReactionsPerUser)
 		c.ChannelAbove = cmp.Or(c.ChannelAbove, rule3Recipients)
-		applyNamed(c, change) // what the change names wins
 	}
+	if level >= LevelDelivery && before.WithoutFanOut && !c.WithoutFanOut { // a channel becomes a group
+		c.AlwaysFanOut = true
+	}
+	applyNamed(&c, change) // what the change names wins
+	return c
 }
 
 func applyNamed(c *tidemark.Conversation, change *tidemark.ParticipantChange) {

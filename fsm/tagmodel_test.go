@@ -14,6 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 )
@@ -291,7 +292,8 @@ func TestTagsAgreeWithARecount(t *testing.T) {
 		w.makeRoom()
 		w.raise()
 		for _, name := range tagUsers {
-			w.do(joinOf(tagged, tidemark.Principal(name)))
+			join := tidemark.ParticipantChange{Add: []tidemark.Join{{User: tidemark.Principal(name)}}}
+			w.do(SetParticipants{Timeline: tagged, Change: bare.Change(join)}.Encode())
 			w.users[name] = &tagUser{marks: map[string]tidemark.SeqID{}}
 		}
 		w.do(fanOutTo(tagged, "first"))

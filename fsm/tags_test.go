@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
+	"tidemark/internal/testbed/bare"
 )
 
 const (
@@ -48,10 +49,10 @@ func (b *bench) wantTags(want string, user tidemark.Principal, tags ...string) {
 
 // channel has the moderator ann, the writer bob and the reader cy.
 func channel(strict bool) []byte {
-	return SetParticipants{Timeline: tagged, Change: tidemark.ParticipantChange{
+	return SetParticipants{Timeline: tagged, Change: bare.Change(tidemark.ParticipantChange{
 		Add:          []tidemark.Join{{User: "ann", Role: tidemark.Moderator}, {User: "bob"}, {User: "cy", Role: tidemark.Reader}},
 		ReadersReact: new(!strict), ModeratorsMentionAll: new(strict),
-	}}.Encode()
+	})}.Encode()
 }
 
 func refusalIn(result any) error {

@@ -256,6 +256,12 @@ func (s scale) recipients(c *SetRecipients) (raftlog.Load, error) {
 	count, err := s.store.CountRecipients(c.Timeline)
 	joins := len(c.Change.Add)
 	load := raftlog.Load{Weight: 1 + 2*int(count) + joins, Timeline: c.Timeline, Joins: joins, Reach: 2}
+	if count > 0 && err == nil {
+		var delivers bool
+		if delivers, err = s.store.AlwaysFansOut(c.Timeline); !delivers { // later appends may reach all who are there
+			load.Joins += int(count)
+		}
+	}
 	if joins == 0 && count > 0 { // without a set, the command may create the timeline
 		load.Growth = raftlog.Frees
 	}
@@ -272,7 +278,8 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 	change := &c.Change
 	e, err := s.store.Extent(c.Timeline, 0, 0, 0)
 	load := raftlog.Load{Timeline: c.Timeline, Joins: len(change.Add), Reach: 4, Growth: s.participantsGrowth(c, &e)}
-	if change.Messenger || settings.Deliver(change) {
+	takesSet := e.Participants == 0 && e.Recipients > 0 // a new conversation delivers to the set that it finds
+	if change.Messenger || settings.Deliver(change) || takesSet {
 		load.Reach += 2
 		if !s.repeatsSettings(c) { // later appends may reach all who are there
 			load.Joins += e.Recipients + min(e.Participants, rule3Recipients)
@@ -301,9 +308,7 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 // waiting command that does change them counts all participants as joins, which makes this one heavy again.
 func (s scale) repeatsSettings(c *SetParticipants) bool {
 	before, err := s.store.SettingsOf(c.Timeline)
-	after := before
-	applySettings(&after, &c.Change)
-	return err == nil && before.Version != 0 && after == before
+	return err == nil && before.Version != 0 && settingsAfter(before, &c.Change, s.store.Level()) == before
 }
 
 func (s scale) act(a *Act) raftlog.Load {

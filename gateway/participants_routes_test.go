@@ -145,7 +145,7 @@ func (tr *trial) tryAsStranger(p *person, call route, id string) {
 func (tr *trial) tryPages(p *person, call route, id string, m *member) {
 	r := tr.rooms[id]
 	for _, request := range []*pb.ReadRequest{
-		{Timeline: id}, {Timeline: id, Start: &pb.ReadRequest_Newest{Newest: true}},
+		{Timeline: id}, {Timeline: id, Start: &pb.ReadRequest_Newest{Newest: true}, WithPreviousDigests: true},
 	} {
 		page := &pb.ReadResponse{}
 		must.Get(0, call("Read", request, page))

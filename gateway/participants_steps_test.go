@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/depth"
 	"tidemark/internal/testbed/must"
@@ -124,6 +125,9 @@ func (tr *trial) change(c *client.Client, id string, change tidemark.Participant
 	if c == tr.sdk && tr.random.IntN(3) == 0 {
 		notice = tr.text()
 		options = append(options, client.Announce(client.Draft{Payload: []byte(notice)}.Silently()))
+	}
+	if len(change.Remove) == 0 {
+		change = bare.IfNew(within(tr.t), c, tidemark.TimelineID(id), change)
 	}
 	must.Get(c.SetParticipants(within(tr.t), tidemark.TimelineID(id), change, options...))
 	if notice != "" {

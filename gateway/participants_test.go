@@ -12,13 +12,15 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
 func (w *world) invite(id tidemark.TimelineID, joins ...tidemark.Join) {
-	must.Get(w.sdk.SetParticipants(within(w.t), id, tidemark.ParticipantChange{Add: joins}))
+	ctx := within(w.t)
+	must.Get(w.sdk.SetParticipants(ctx, id, bare.IfNew(ctx, w.sdk, id, tidemark.ParticipantChange{Add: joins})))
 }
 
 const helloInConversation = `"token": %q, "device": "d", "subscribe": [{"timeline": "conv/1"}]`

@@ -61,13 +61,32 @@ func (d DialogBatch) noteConversation(number uint64, c *tidemark.Conversation) e
 		return err
 	}
 	if !h.row.summary.conversation {
-		h.row.summary.conversation = true
+		h.row.summary.conversation, h.row.summary.delivers = true, false
 		d.batch.changeHead(h)
 	}
 	if !c.AlwaysFanOut {
 		return nil
 	}
-	d.batch.store.writer.recipients.unasked.forget(h.timeline)
+	return d.noteFanOut(h.timeline)
+}
+
+// DeliverAlways has the plain appends of a timeline go to its recipient set, unless it is a conversation.
+func (d DialogBatch) DeliverAlways(number uint64) error {
+	if c, err := d.batch.view.conversation(number); err != nil || c.Version != 0 {
+		return err
+	}
+	h, err := d.batch.residentOf(number)
+	if err != nil || h.row.summary.delivers {
+		return err
+	}
+	h.row.summary.delivers = true
+	d.batch.changeHead(h)
+	return d.noteFanOut(h.timeline)
+}
+
+// noteFanOut ends the shortcuts of Store.AlwaysFansOut for a timeline.
+func (d DialogBatch) noteFanOut(id tidemark.TimelineID) error {
+	d.batch.store.writer.recipients.unasked.forget(id)
 	d.batch.store.someAlwaysFanOut.Store(true)
 	return d.editState(func(s *dialogState) { s.someAlwaysFanOut = true })
 }
@@ -80,9 +99,17 @@ func (d DialogBatch) conversationOf(row *headRow) (tidemark.Conversation, error)
 	return d.batch.view.conversation(row.number)
 }
 
-// AlwaysFansOut reports whether a timeline has that setting.
-func (d DialogBatch) AlwaysFansOut(id tidemark.TimelineID) (bool, error) {
-	c, err := d.Conversation(id)
+// FansOut reports whether an append that does not ask for the recipient set goes there. own says that the append has a
+// fan-out of its own, which only a conversation overrules.
+func (d DialogBatch) FansOut(id tidemark.TimelineID, own bool) (bool, error) {
+	row, err := d.batch.headRow(id)
+	if err != nil {
+		return false, err
+	}
+	if row != nil && row.summary.delivers {
+		return !own, nil
+	}
+	c, err := d.conversationOf(row)
 	if store := d.batch.store; err == nil && !c.AlwaysFanOut && store.someAlwaysFanOut.Load() {
 		store.writer.recipients.unasked.put(id, 0)
 	}
@@ -98,8 +125,8 @@ func (d DialogBatch) Conversation(id tidemark.TimelineID) (tidemark.Conversation
 	return d.conversationOf(row)
 }
 
-// AlwaysFansOut reports whether a timeline has that setting. It reads nothing in a cluster that never used it, and
-// nothing for a timeline that was without it at a recent append.
+// AlwaysFansOut reports whether a plain append to a timeline goes to its recipient set. It reads nothing in a cluster
+// in which none ever did, and nothing for a timeline whose recent append did not.
 func (s *Store) AlwaysFansOut(id tidemark.TimelineID) (bool, error) {
 	if !s.someAlwaysFanOut.Load() {
 		return false, nil
@@ -110,7 +137,7 @@ func (s *Store) AlwaysFansOut(id tidemark.TimelineID) (bool, error) {
 	return viewed(s, func(v *view) (bool, error) {
 		h, summary, _, err := v.summarizedHead(id)
 		if err != nil || !summary.conversation {
-			return false, err
+			return summary.delivers, err
 		}
 		c, err := v.conversation(h.Number)
 		return c.AlwaysFanOut, err

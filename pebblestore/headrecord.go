@@ -9,12 +9,14 @@ import (
 const (
 	// trimmedVersion is the version of the head of a timeline that was trimmed or deleted, summaryVersion that of
 	// a head with a summary, leanHeadVersion that of a timeline with lean entries, quietHeadVersion that of one that
-	// ends in quiet reactions, and headVersion that of one whose head counts marks.
-	trimmedVersion   = 2
-	summaryVersion   = 3
-	leanHeadVersion  = 4
-	quietHeadVersion = 5
-	headVersion      = 6
+	// ends in quiet reactions, markedHeadVersion that of one whose head counts marks, and headVersion that of one
+	// whose recipient set gets plain appends.
+	trimmedVersion    = 2
+	summaryVersion    = 3
+	leanHeadVersion   = 4
+	quietHeadVersion  = 5
+	markedHeadVersion = 6
+	headVersion       = 7
 
 	flagDeleted byte = 1 << 0
 	// flagTrimmed says from summaryVersion on that the trimmed digest follows.
@@ -26,8 +28,10 @@ func appendHead(b []byte, h *tidemark.Head, s *summary) []byte {
 	trimmed := hasTrimmedDigest(h)
 	version, flags := byte(recordVersion), s.flags()
 	switch {
-	case s.redacted.count != 0:
+	case s.delivers:
 		version = headVersion
+	case s.redacted.count != 0:
+		version = markedHeadVersion
 	case s.quiet != 0:
 		version = quietHeadVersion
 	case s.leanFrom != 0:
@@ -84,7 +88,7 @@ func decodeSummarized(key, record []byte) (tidemark.Head, summary, error) {
 		flags := d.u8()
 		h.Deleted, h.TrimmedDigest = flags == flagDeleted, d.digest()
 		d.bad = d.bad || flags&^flagDeleted != 0
-	case summaryVersion, leanHeadVersion, quietHeadVersion, headVersion:
+	case summaryVersion, leanHeadVersion, quietHeadVersion, markedHeadVersion, headVersion:
 		flags := d.u8()
 		h.Deleted = flags&flagDeleted != 0
 		if flags&flagTrimmed != 0 {

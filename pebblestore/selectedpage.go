@@ -27,6 +27,11 @@ type pager struct {
 func (v *view) readSelected(
 	page *query.Page, start tidemark.SeqID, within interval, direction query.Direction, r *query.Range,
 ) (err error) {
+	if direction == query.Backward && r.Tags == nil && r.Sender == "" {
+		if done, err := v.readPlainHistory(page, start, within.first, r); done || err != nil {
+			return err
+		}
+	}
 	p := pager{page: page}
 	if p.selection, err = v.newSelection(page, within, direction, r); err != nil {
 		return err
@@ -51,6 +56,32 @@ func (v *view) readSelected(
 		page.PreviousDigest, err = v.digestBefore(&page.Head, within.first)
 	}
 	return err
+}
+
+// readPlainHistory reads a backward page of messages with one iterator, which is cheaper than a selection. It leaves
+// the page empty and reports false if a selection might leave one of its entries out.
+func (v *view) readPlainHistory(page *query.Page, last, lowest tidemark.SeqID, r *query.Range) (done bool, err error) {
+	entries, err := v.counter(&page.Head)
+	if err != nil || last < lowest || !entries.onlyMessages() {
+		return false, err
+	}
+	err = v.readBackward(page, last, lowest, r)
+	if err != nil && !isRefusedAsWithheld(err) {
+		return false, err
+	}
+	done = err == nil
+	for i := 0; i < len(page.Messages) && done; i++ {
+		m := &page.Messages[i]
+		tags, _ := m.Tags()
+		revised := m.Revises != nil || m.Revision != nil
+		done = !revised && m.Withheld == nil && !tags.IsReaction() && (m.Source == nil || !m.Source.Gone)
+	}
+	if !done {
+		page.Messages, page.PreviousDigest = page.Messages[:0], tidemark.Digest{}
+	} else if page.More {
+		page.Next = last - tidemark.SeqID(len(page.Messages))
+	}
+	return done, nil
 }
 
 // fill sets the page's Next if it stops before the end of the interval.

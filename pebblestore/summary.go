@@ -30,6 +30,8 @@ type summary struct {
 	archived, shadowed bool
 	// conversation says that the timeline has that record. It is set from DialogLevel on.
 	conversation bool
+	// delivers says that a plain append goes to the recipient set. A conversation has a setting for that instead.
+	delivers bool
 	// quiet counts the quiet reactions in which the timeline ends; see tagreactiongaps.go.
 	quiet uint32
 	until tidemark.Time
@@ -180,13 +182,13 @@ func (s *summary) flags() (flags byte) {
 }
 
 func (s *summary) append(b []byte) []byte {
-	if s.redacted.count != 0 {
+	if s.redacted.count != 0 || s.delivers {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, s.redacted.block), s.redacted.count)
 		b = binary.AppendUvarint(b, uint64(s.quiet))
 	} else if s.quiet != 0 {
 		b = binary.BigEndian.AppendUint32(b, s.quiet)
 	}
-	if s.leanFrom != 0 {
+	if s.leanFrom != 0 || s.delivers {
 		b = binary.AppendUvarint(b, uint64(s.leanFrom))
 		b = binary.AppendUvarint(b, s.nonMessages)
 	}
@@ -218,20 +220,20 @@ func (s *summary) append(b []byte) []byte {
 // summary reads the rest of the record.
 func (d *decoder) summary(flags, version byte) (s summary) {
 	switch version {
-	case headVersion:
+	case markedHeadVersion, headVersion:
+		s.delivers = version == headVersion
 		s.redacted = openMarks{block: d.uvarint(), count: d.uvarint()}
 		quiet := d.uvarint()
 		s.quiet = uint32(quiet)
-		d.bad = d.bad || s.redacted.count == 0 || quiet != uint64(s.quiet)
+		d.bad = d.bad || (s.redacted.count == 0 && !s.delivers) || quiet != uint64(s.quiet)
 	case quietHeadVersion:
 		s.quiet = d.u32()
 		d.bad = d.bad || s.quiet == 0
 	}
-	lean := version >= leanHeadVersion
-	if lean {
+	if version >= leanHeadVersion {
 		s.leanFrom = tidemark.SeqID(d.uvarint())
 		s.nonMessages = d.uvarint()
-		d.bad = d.bad || s.leanFrom == 0
+		d.bad = d.bad || (s.leanFrom == 0 && !s.delivers)
 	}
 	s.hasCeiling = flags&flagCeiling != 0
 	s.allSenders = flags&flagAllSenders != 0
@@ -253,7 +255,7 @@ func (d *decoder) summary(flags, version byte) (s summary) {
 		sender.user = d.userKey()
 		sender.ordinal = d.uvarint()
 		d.bad = d.bad || sender.ordinal == 0
-		if lean {
+		if s.leanFrom != 0 {
 			sender.last = tidemark.SeqID(d.uvarint())
 		}
 		if sender.last != 0 {

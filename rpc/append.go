@@ -42,6 +42,7 @@ func readAppend(req *tidemarkv1.AppendRequest, a *fsm.Append) (err error) {
 	}
 	if fanOut := req.GetFanOut(); fanOut != nil {
 		a.FanOut = tidemark.FanOut{Recipients: fanOut.GetRecipients(), Inboxes: timelineIDs(fanOut.GetInboxes())}
+		a.SkipSet = a.FanOut.None()
 	}
 	if req.GetClientTime() != nil {
 		a.Draft.ClientTime, err = parseTime("client_time", req.GetClientTime())

@@ -62,6 +62,9 @@ func frameOf(r *pb.AppendRequest) *pb.AppendFrame {
 		Timeline: []byte(r.Timeline), MessageId: []byte(r.MessageId), Sender: []byte(r.Sender),
 		ExpiresAt: uint64(r.ExpiresAt.AsTime().UnixNano()), AdvanceOwnLine: r.AdvanceOwnLine,
 	}
+	if r.FanOut != nil {
+		a.FanOutRecipients = &r.FanOut.Recipients
+	}
 	if r.AdvanceSenderCursor {
 		a.AdvanceSender = new(true)
 	}

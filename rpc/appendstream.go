@@ -157,7 +157,7 @@ func decodeCommand(command []byte, a *fsm.Append) error {
 	}
 	*a = fsm.Append{
 		Draft: decoded.Draft, Expected: decoded.Expected, FanOut: decoded.FanOut, AdvanceSender: decoded.AdvanceSender,
-		OwnLine: decoded.OwnLine,
+		OwnLine: decoded.OwnLine, SkipSet: decoded.SkipSet,
 	}
 	return nil
 }
@@ -197,8 +197,12 @@ func (c *appendClient) replyFramed(tag uint64, w *service.Written[fsm.AppendResu
 		return nil
 	}
 	r.position = w.Position
+	serverTime := w.Result.ServerTime
+	if serverTime == tidemark.NoTime { // the retry of a trimmed message has none
+		serverTime = 0
+	}
 	r.Outcomes = append(r.Outcomes, wire.AppendOutcome{
-		SeqID: w.Result.SeqID, ServerTime: w.Result.ServerTime, Digest: w.Result.Digest, Duplicate: w.Result.Duplicate,
+		SeqID: w.Result.SeqID, ServerTime: serverTime, Digest: w.Result.Digest, Duplicate: w.Result.Duplicate,
 		Inboxes: w.Result.Inboxes, RecipientsVersion: w.Result.RecipientsVersion,
 	})
 	return nil

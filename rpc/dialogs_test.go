@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 )
 
@@ -71,9 +72,9 @@ func TestTheFeedTellsOfJoinsDeliveriesAndTheEndOfAMute(t *testing.T) {
 			client.ChangesWithDialogs(), client.ChangesWithInboxes()))(t)
 		defer feed.Close()
 		c.say("conv/1", "ann", "history")
-		must(follower.SetParticipants(ctx, "conv/1", tidemark.ParticipantChange{
+		must(follower.SetParticipants(ctx, "conv/1", bare.Change(tidemark.ParticipantChange{
 			Add: []tidemark.Join{{User: "ann"}, {User: "bob", First: 1, MarkRead: true}}, AlwaysFanOut: new(true),
-		}))(t)
+		})))(t)
 		c.say("conv/1", "backend", "plain")
 		until := time.Now().Add(3 * time.Second)
 		must(c.admin.UpdateDialogs(ctx, "bob",

@@ -28,6 +28,9 @@ func parseRead(req *tidemarkv1.ReadRequest) (r *service.ReadRequest, err error) 
 	if err := parseStart(req, &r.Range); err != nil {
 		return r, err
 	}
+	// A backward read is a page of history. Tags select by themselves, and digests and envelopes are about the log.
+	needsLog := len(req.GetTags()) > 0 || req.GetWithPreviousDigests() || req.GetWithoutContent()
+	r.MessagesOnly = r.MessagesOnly || (r.Direction == query.Backward && !needsLog)
 	if err := parseEnd(req, &r.Range); err != nil {
 		return r, err
 	}

@@ -177,6 +177,7 @@ func testReadRanges(t *testing.T) {
 		{&pb.ReadRequest{Limit: 3, MaxBytes: 4}, query.Range{Seq: 1, Limit: 3, MaxBytes: roomFor(4)}},
 	} {
 		test.request.Timeline, test.want.Timeline, test.want.Count = "t", "t", true
+		test.want.MessagesOnly = test.want.Direction == query.Backward
 		if test.want.Limit == 0 {
 			test.want.Limit, test.want.MaxBytes = tidemark.DefaultPageMessages, roomFor(defaultPageBytes)
 		}

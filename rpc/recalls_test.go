@@ -5,6 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -19,7 +20,7 @@ func TestARedactionReachesAllWhoCouldReadTheMessage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Run(t, func(t *testing.T) {
 				c, ctx := startMessenger(t), within(t)
-				change := joining("ann", "early")
+				change := bare.Change(joining("ann", "early"))
 				change.FanOut = &fanOut
 				must(c.admin.SetParticipants(ctx, "conv/1", change))(t)
 				c.say("conv/1", "ann", "first")

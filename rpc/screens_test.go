@@ -137,6 +137,8 @@ func compareSomeSelection(t *testing.T, c *client.Client, id tidemark.TimelineID
 	}
 	if id == screenRoom && r.IntN(4) == 0 {
 		add("tagged", client.Tagged("topic"), func(m client.Message) bool { return m.Revises == nil && tidemark.TagsOf(m.Attributes).Has("topic") })
+	} else if backward {
+		want = slices.DeleteFunc(want, func(m client.Message) bool { return !isDrawn(m) })
 	}
 	if got := seqsOf(readAllOf(t, c, id, opts...)); !slices.Equal(got, seqsOf(want)) {
 		t.Fatalf("%s has\n%v, want\n%v", asked, got, seqsOf(want))

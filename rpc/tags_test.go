@@ -9,6 +9,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/fsm"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/depth"
 	"tidemark/rpc"
@@ -23,7 +24,7 @@ func TestTagsTellOnlyOfTheCallersParticipation(t *testing.T) {
 		}
 		say("@bob")
 		say("thread/1")
-		c.join("conv/1", "bob")
+		must(c.admin.SetParticipants(ctx, "conv/1", bare.Change(joining("bob"))))(t)
 		say("thread/1", "@bob", "@all")
 		bob := c.client(c.signIn("bob"))
 		must(c.admin.React(ctx, "conv/1", "ann", tidemark.Reaction{Target: 1, Key: "x"}))(t)

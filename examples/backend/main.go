@@ -81,7 +81,7 @@ func messageOf(m client.Message) message {
 
 func (b backend) join(ctx context.Context, r request) (any, error) {
 	user := tidemark.Join{User: tidemark.Principal(r.user), First: 1, MarkRead: true}
-	change := tidemark.ParticipantChange{Add: []tidemark.Join{user}, Messenger: true}
+	change := tidemark.ParticipantChange{Add: []tidemark.Join{user}}
 	set, err := b.db.SetParticipants(ctx, r.room, change)
 	return map[string]any{"members": set.Count}, err
 }
@@ -102,7 +102,7 @@ func (b backend) send(ctx context.Context, r request) (any, error) {
 }
 
 func (b backend) newest(ctx context.Context, r request) (any, error) {
-	page, err := b.db.Read(ctx, r.room, client.Newest(50), client.MessagesOnly())
+	page, err := b.db.Read(ctx, r.room, client.Newest(50))
 	if err != nil {
 		return nil, err
 	}

@@ -85,7 +85,7 @@ func (a about) id() tidemark.TimelineID {
 func (a about) everybody(creator tidemark.Principal) tidemark.ParticipantChange {
 	change := tidemark.ParticipantChange{
 		ExpectedVersion: new(uint64), AddedBy: creator, Direct: new(a.Title == "" && len(a.Members) == 2),
-		Messenger: true, ReadersReact: new(false),
+		ReadersReact: new(false),
 	}
 	for _, member := range a.Members {
 		join := tidemark.Join{User: tidemark.Principal(member), First: 1}

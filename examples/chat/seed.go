@@ -81,7 +81,7 @@ func (s seed) plant(ctx context.Context, admin *client.Client, prefix string) er
 			Timeline: id, ID: m.ID, Sender: prefix + m.Sender, Type: "text", Payload: []byte(m.Body),
 			ClientTime: m.ClientTime,
 		}
-		appended, err := admin.Append(ctx, draft, client.FanOut())
+		appended, err := admin.Append(ctx, draft)
 		if err != nil {
 			return err
 		}

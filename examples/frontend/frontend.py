@@ -31,7 +31,7 @@ def recall(app: str) -> tuple[int, list[pb.VerifyPoint]]:
 
 
 def create(room: str, *users: str) -> None:
-    request = pb.SetParticipantsRequest(timeline=room, add=[pb.Join(user=user) for user in users], messenger=True)
+    request = pb.SetParticipantsRequest(timeline=room, add=[pb.Join(user=user) for user in users])
     db.SetParticipants(request, timeout=30, wait_for_ready=True)
 
 
@@ -45,7 +45,7 @@ def send(room: str, user: str, message_id: str, text: str) -> None:
 
 
 def history(room: str, user: str, limit: str) -> None:
-    request = pb.ReadRequest(timeline=room, reader=user, newest=True, limit=int(limit), messages_only=True)
+    request = pb.ReadRequest(timeline=room, reader=user, newest=True, limit=int(limit))
     while True:
         page = db.Read(request)
         for message in reversed(page.messages):

@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
@@ -233,9 +234,9 @@ func TestVerdictsCostNoCallAndFollowAnUpgrade(t *testing.T) {
 
 func TestMentionByNameNotifiesWithoutFanOut(t *testing.T) {
 	withTakeovers(t, []string{TypeCorrected}, func(w *world, next func()) {
-		must(w.SetParticipants(w.ctx, "conv/big", tidemark.ParticipantChange{
+		must(w.SetParticipants(w.ctx, "conv/big", bare.Change(tidemark.ParticipantChange{
 			FanOut: new(false), Add: []tidemark.Join{{User: "bob"}, {User: "dee"}, {User: "eve"}},
-		}))
+		})))
 		post := func(id tidemark.TimelineID, tags ...string) {
 			must(w.Append(w.ctx, must(client.Draft{Timeline: id, Sender: "alice"}.Tagged(tags...))))
 		}

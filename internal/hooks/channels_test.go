@@ -9,6 +9,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/hooks/hook"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/wait"
 )
@@ -18,7 +19,7 @@ func newChannel(t *testing.T, mode string, members ...tidemark.Principal) *world
 	w := newQuickChat(t)
 	w.options.ChannelPosts = mode
 	change := tidemark.ParticipantChange{FanOut: new(false), Add: []tidemark.Join{{User: "alice"}}}
-	must(w.SetParticipants(w.ctx, "conv/news", change))
+	must(w.SetParticipants(w.ctx, "conv/news", bare.Change(change)))
 	w.join("conv/news", members...)
 	return w
 }

@@ -21,6 +21,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/hooks/signature"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/rpctest"
@@ -154,7 +155,7 @@ func (w *world) join(timeline tidemark.TimelineID, users ...tidemark.Principal) 
 	for _, user := range users {
 		change.Add = append(change.Add, tidemark.Join{User: user})
 	}
-	must(w.SetParticipants(w.ctx, timeline, change))
+	must(w.SetParticipants(w.ctx, timeline, bare.IfNew(w.ctx, w.Client, timeline, change)))
 }
 
 func (w *world) status() Hook { return must(List(w.ctx, w.Client, w.options.Name))[0] }

@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/protobuf/proto"
 
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
@@ -260,10 +261,24 @@ func (r *run) connectUnary(n host.Node, credentials signin.Credentials) (pb.Time
 	return pb.NewTimelineServiceClient(conn), nil
 }
 
+// readWholeLog gives a backward read the revision entries and reactions too, because the checkers follow the chain of
+// digests. The SDK has no option for that.
+func readWholeLog(
+	ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	options ...grpc.CallOption,
+) error {
+	if r, ok := request.(*pb.ReadRequest); ok && r.GetDirection() == pb.Direction_DIRECTION_BACKWARD {
+		r = proto.CloneOf(r)
+		r.WithPreviousDigests = true
+		request = r
+	}
+	return invoke(ctx, method, request, reply, conn, options...)
+}
+
 // newClient makes a client of nodes on h that ends with the run. The caller holds mu.
 func (r *run) newClient(h *host.Host, endpoints []string, options ...client.Option) (*client.Client, error) {
 	options = append(options,
-		client.WithDialOptions(grpc.WithContextDialer(h.Dial)),
+		client.WithDialOptions(grpc.WithContextDialer(h.Dial), grpc.WithChainUnaryInterceptor(readWholeLog)),
 		// A change feed would otherwise wait at an expired message while its trim waits for the clocks.
 		client.WithWithheld(),
 		// At the end, what was given up is not waited for.

@@ -86,6 +86,7 @@ func (g *guest) readRoom(ctx context.Context, room string) {
 	request := &pb.ReadRequest{Timeline: room, Limit: guestPage}
 	if read.Newest {
 		request.Start = &pb.ReadRequest_Newest{Newest: true}
+		request.WithPreviousDigests = true // so that the page has the revision entries
 	}
 	page, err := g.page(ctx, request, read.Local)
 	read.Ended = g.now()

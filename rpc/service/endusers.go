@@ -34,5 +34,6 @@ func (g *guard) authorizeAppend(ctx context.Context, a *fsm.Append) error {
 		return err
 	}
 	a.BoundCursors = a.AdvanceSender && g.boundsCursors(ctx, p, a.Draft.Timeline)
+	a.SkipSet = a.SkipSet && g.levels.store.Level() >= fsm.LevelDelivery // before that, every append skips the set
 	return g.levels.admitAppend(ctx, a)
 }

@@ -112,7 +112,7 @@ type DialogStore interface {
 	// Unread answers the queries, each within the scope of its user.
 	Unread(context.Context, []tidemark.UnreadQuery,
 		func(tidemark.Principal) query.DialogScope) (answers []tidemark.UserUnread, applied uint64, err error)
-	// AlwaysFansOut reports whether a timeline has that setting.
+	// AlwaysFansOut reports whether a plain append to a timeline goes to its recipient set.
 	AlwaysFansOut(tidemark.TimelineID) (bool, error)
 	// WatchDialogs sets the one function that gets the news of each commit. It must not block, or keep the slice.
 	WatchDialogs(func([]query.DialogNews))

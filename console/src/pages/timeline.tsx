@@ -33,7 +33,8 @@ async function read(params: Params, head: Head, shown: boolean, signal: AbortSig
   const start = await startOf(params, signal);
   if (start.from_seq_id && BigInt(start.from_seq_id) < BigInt(head.first_seq_id)) start.from_seq_id = head.first_seq_id;
   const request = { timeline: head.timeline, limit: pageSize, max_bytes: 256 << 10, without_content: !shown };
-  return call("TimelineService/Read", { ...request, ...start }, signal);
+  // The page shows the log, which a backward read has only with digests or without content.
+  return call("TimelineService/Read", { ...request, ...start, with_previous_digests: shown }, signal);
 }
 
 function Messages({ params, page, head, shown }: { params: Params; page: ReadResponse; head: Head; shown: boolean }) {

@@ -80,7 +80,7 @@ describe("the web build", () => {
     origin = `http://127.0.0.1:${site.address().port}`;
     cluster = await startCluster({ secure: true, flags: ["--users=ann,bob", "--origins=" + origin] });
     for (const [id, title] of [["conv/log", "Harbour log"], ["conv/crew", "Saturday crew"]]) {
-      await cluster.cli("participants", id, "--add=user:ann", "--add=user:bob", "--always-fan-out");
+      await cluster.cli("participants", id, "--add=user:ann", "--add=user:bob");
       await cluster.cli("update", id, "--set=title=" + title);
     }
     for (let n = 1; n <= 60; n++) await append("conv/log", "dan", `Berth ${n} is free`);

@@ -10,10 +10,9 @@ import (
 // StartDirect creates the conversation of two users. It fails if the second has blocked the first.
 func StartDirect(ctx context.Context, c *client.Client, id tidemark.TimelineID, from, to tidemark.Principal) error {
 	_, err := c.SetParticipants(ctx, id, tidemark.ParticipantChange{
-		Add:       []tidemark.Join{{User: from}, {User: to}},
-		AddedBy:   from,
-		Direct:    new(true),
-		Messenger: true,
+		Add:     []tidemark.Join{{User: from}, {User: to}},
+		AddedBy: from,
+		Direct:  new(true),
 	})
 	return err
 }

@@ -12,8 +12,7 @@ func CreateGroup(
 	ctx context.Context, c *client.Client, group tidemark.TimelineID, owner tidemark.Principal, title string,
 ) error {
 	_, err := c.SetParticipants(ctx, group, tidemark.ParticipantChange{
-		Add:       []tidemark.Join{{User: owner, Role: tidemark.Moderator}},
-		Messenger: true,
+		Add: []tidemark.Join{{User: owner, Role: tidemark.Moderator}},
 	})
 	if err != nil {
 		return err

@@ -143,6 +143,19 @@ func Flag(c *Coder, n protowire.Number, value *bool) {
 	}
 }
 
+// Choice is a flag that is written as 1 if on is set, or else as 0 if off is set.
+func Choice(c *Coder, n protowire.Number, on, off *bool) {
+	switch {
+	case !c.reading:
+		if *on || *off {
+			putVarint(c, n, protowire.EncodeBool(*on))
+		}
+	case c.Is(n, protowire.VarintType) && (!c.strict || c.value <= 1):
+		*on, *off = c.value != 0, c.value == 0
+		c.Advance(n + 1)
+	}
+}
+
 // Setting is a flag that is written, also as 0, unless the pointer is nil.
 func Setting(c *Coder, n protowire.Number, value **bool) {
 	switch {

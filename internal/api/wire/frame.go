@@ -27,6 +27,8 @@ type Append struct {
 	AdvanceSender bool
 	// OwnLine is advance_own_line.
 	OwnLine bool
+	// SkipSet says that fan_out_recipients is present and false.
+	SkipSet bool
 }
 
 func appendFields(c *coder.Coder, a *Append) {
@@ -42,7 +44,7 @@ func appendFields(c *coder.Coder, a *Append) {
 	coder.Instant(c, 6, &d.ClientTime, tidemark.NoTime)
 	coder.Optional(c, 7, &a.Expected)
 	coder.Payload(c, 8, &d.Payload)
-	coder.Flag(c, 9, &a.FanOut.Recipients)
+	coder.Choice(c, 9, &a.FanOut.Recipients, &a.SkipSet)
 	coder.Texts(c, 10, &a.FanOut.Inboxes)
 	coder.Flag(c, 11, &a.AdvanceSender)
 	timerSeconds(c, 14, &d.Timer)

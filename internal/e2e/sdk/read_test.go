@@ -111,9 +111,10 @@ func (s *stage) fillRoom() []expectedRead {
 		return expectedRead{timeline: room, Selection: selection, want: want}
 	}
 	return []expectedRead{
-		read(Selection{Reverse: true}, entries),
+		read(Selection{}, entries),
+		read(Selection{Reverse: true}, drawn),
 		read(Selection{StartSeqID: 4, EndSeqID: 13}, entries[3:13]),
-		read(Selection{Reverse: true, EndSeqID: 13}, entries[12:]),
+		read(Selection{Reverse: true, EndSeqID: 13}, drawn[4:]),
 		read(Selection{StartMillis: before[2], EndMillis: before[7]}, entries[6:21]),
 		read(Selection{MessagesOnly: true}, drawn),
 		read(Selection{MessagesOnly: true, Reverse: true}, drawn),

@@ -101,7 +101,7 @@ test("dialogs", async () => {
 test("mentions, threads, reactions and a lifetime", async () => {
   const timeline = newName();
   const bob = `bob-${timeline}`;
-  const change = { add: [bob], readersReact: true, moderatorsMentionAll: true };
+  const change = { add: [bob], readersReact: true, moderatorsMentionAll: true, collapsedThreads: false };
   const { conversation } = await client.setParticipants(timeline, change);
   assert.deepEqual([conversation.readersReact, conversation.moderatorsMentionAll], [true, true]);
   const say = (...tags) => client.append({ timeline, sender: "alice", payload: "x", tags });

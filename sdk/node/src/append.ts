@@ -20,7 +20,10 @@ export interface Draft extends Tagged {
   /** By default the time in an id that the SDK has made. With an id of your own, a late retry needs one. */
   clientTime?: Date;
   expectedLastSeqId?: Count;
-  /** Puts a reference into the inbox of each participant or recipient. */
+  /**
+   * Puts a reference into the inbox of each participant or recipient. That is the default, except for recipients
+   * beside `inboxes`. False skips the recipients of a timeline that is no conversation.
+   */
   fanOut?: boolean;
   /** Puts a reference into each of these inboxes. */
   inboxes?: readonly string[];
@@ -66,7 +69,7 @@ export function encode(draft: Loose<Draft>): pb.FramedAppend {
     clientTime: clientTime && nanoseconds("clientTime", clientTime, 1970),
     expectedLastSeqId: toCount("expectedLastSeqId", draft.expectedLastSeqId),
     payload: toPayload(draft.payload),
-    fanOutRecipients: draft.fanOut || undefined,
+    fanOutRecipients: draft.fanOut ?? undefined,
     fanOutInboxes: (draft.inboxes ?? []).map((inbox) => utf8("inboxes", inbox)),
     advanceSender: draft.advanceSenderCursor || undefined,
     advanceOwnLine: draft.advanceOwnLine ?? false,
@@ -116,7 +119,7 @@ export function toRequest(append: pb.FramedAppend): pb.AppendRequest {
     attributes: Object.fromEntries(append.attributes.map(({ key, value }) => [key.toString(), value.toString()])),
     clientTime: append.clientTime === undefined ? undefined : new Date(Number(append.clientTime / 1_000_000n)),
     expectedLastSeqId: append.expectedLastSeqId,
-    fanOut: fanOut.recipients || fanOut.inboxes.length > 0 ? fanOut : undefined,
+    fanOut: append.fanOutRecipients !== undefined || fanOut.inboxes.length > 0 ? fanOut : undefined,
     advanceSenderCursor: append.advanceSender ?? false,
     advanceOwnLine: append.advanceOwnLine,
     timerSeconds: append.timerSeconds === undefined ? undefined : Number(append.timerSeconds),

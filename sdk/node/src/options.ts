@@ -269,7 +269,7 @@ export interface ParticipantsChange {
   channelAbove?: number;
   /** A conversation without fan-out is a channel. By default the setting stays. */
   fanOut?: boolean;
-  /** Gives all settings that a messenger should have, unless the change sets them otherwise. */
+  /** Gives an older conversation the settings that a new one has, unless the change sets them otherwise. */
   messenger?: boolean;
   /** The user who adds the others. The call fails if a new participant has blocked that user. */
   addedBy?: string;

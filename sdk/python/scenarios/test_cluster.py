@@ -97,7 +97,8 @@ def test_dialogs(client, name):
 
 def test_mentions_threads_and_reactions(client, name):
     bob = f"bob-{name}"
-    kept = client.set_participants(name, add=[bob], readers_react=True, moderators_mention_all=True).conversation
+    settings = {"readers_react": True, "moderators_mention_all": True, "collapsed_threads": False}
+    kept = client.set_participants(name, add=[bob], **settings).conversation
     assert (kept.readers_react, kept.moderators_mention_all) == (True, True)
     client.append(name, "root", sender="alice")
     client.append(name, "reply", sender="alice", tags=["thread/1", "thread/1"])

@@ -13,7 +13,8 @@ after(cluster.stop);
 async function conversation(t: TestContext) {
   const user = crypto.randomUUID();
   const timeline = "conv/" + user;
-  await cluster.call("SetParticipants", { timeline, add: [{ user }, { user: "other-" + user }] });
+  const settings = { collapsed_threads: false, quiet_reactions: false };
+  await cluster.call("SetParticipants", { timeline, add: [{ user }, { user: "other-" + user }], ...settings });
   await cluster.call("Append", { timeline, message_id: "root", sender: "carol", payload: btoa("secret") });
   const open = async (who: string, name: string, dial: Dialer, store = new Memory()) => {
     const device = await Device.open({ user: who, device: name, store, dial });

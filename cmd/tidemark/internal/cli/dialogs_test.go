@@ -22,7 +22,7 @@ func shellOfDialogs(t *testing.T) *shell {
 	s.quiet("append conv/1 one --sender alice -o json", `"inboxes": 1`)
 	s.quiet("append conv/1 two --sender alice")
 	s.quiet("participants conv/10 --add bob --role reader")
-	s.want(0, "append conv/10 news --sender carol", undelivered)
+	s.quiet("append conv/10 news --sender carol")
 	return s
 }
 

@@ -1,50 +1,23 @@
 package cli
 
 import (
-	"encoding/json"
-	"strings"
 	"testing"
 )
 
-const undelivered = "reached no participant's inbox"
-
-func TestAppendSaysThatItReachedNoInbox(t *testing.T) {
+func TestAPlainAppendReachesTheRecipients(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)
 	s.quiet("participants conv/1 --add ann --add bob")
-	got := s.want(0, "append conv/1 hi --sender ann --message-id m -o json")
-	if !strings.Contains(got.err, undelivered) || !json.Valid([]byte(got.out)) {
-		t.Fatalf("got %+v", got)
-	}
-	s.quiet("append conv/1 hi --sender ann --message-id m")
-	s.quiet("append conv/1 hi --sender ann --fan-out")
-	s.quiet("append conv/1 hi --sender ann --to inbox/bob")
+	s.quiet("append conv/1 hello --sender ann")
+	s.quiet("read inbox/bob", "hello")
+	s.quiet("participants conv/2 --add ann --always-fan-out=false")
+	s.quiet("append conv/2 hi -o json", `"inboxes": 0`)
 
-	_, cure, _ := strings.Cut(got.err, ": tidemark ")
-	s.quiet(cure)
-	s.quiet("append conv/1 cured --sender ann")
-	s.quiet("read inbox/bob", "cured")
-
-	s.quiet("append plain hi")
-	s.quiet("participants channel --add ann --fan-out=false")
-	s.quiet("append channel hi --sender ann")
-
-	s.quiet("participants quiet --add ann --quiet-reactions")
-	s.want(0, "append quiet hi --sender outsider", undelivered)
-	s.quiet("append quiet --sender outsider --tag react/1/like")
-}
-
-func TestOnlyAPersonIsToldBeyondTheStartOfATimeline(t *testing.T) {
-	t.Parallel()
-	s := shellOfNode(t)
-	s.quiet("participants conv/1 --add ann")
-	const checkedEntries = 10 // as in package datacmd
-	for range checkedEntries {
-		s.want(0, "append conv/1 hi", undelivered)
-	}
-	s.quiet("append conv/1 hi")
-	s.interactive = true
-	s.want(0, "append conv/1 hi", undelivered)
+	s.quiet("recipients news --add inbox/ann --add inbox/bob")
+	s.quiet("append news hi -o json", `"inboxes": 2`)
+	s.quiet("append news hi --to inbox/cat -o json", `"inboxes": 1`)
+	s.quiet("append news hi --to inbox/cat --fan-out -o json", `"inboxes": 3`)
+	s.quiet("append news hi --fan-out=false -o json", `"inboxes": 0`)
 }
 
 func TestAckOfADeviceMovesTheReadMarkOfItsUser(t *testing.T) {

@@ -2,10 +2,14 @@ package cli
 
 import "testing"
 
+// withoutTerms turns off the settings of a new conversation that concern threads, deletions and reactions.
+const withoutTerms = " --collapsed-threads=false --private-deletions=false --readers-react=false " +
+	"--quiet-reactions=false --reactions-per-user 0 --channel-above 0"
+
 // shellOfThread has the root 17 in conv/1, and the replies 18, which mentions bob, and 19.
 func shellOfThread(t *testing.T) *shell {
 	s := shellOfNode(t)
-	s.quiet("participants conv/1 --add ann --add bob --always-fan-out")
+	s.quiet("participants conv/1 --add ann --add bob" + withoutTerms)
 	for range 17 {
 		s.quiet("append conv/1 root --sender ann")
 	}

@@ -40,7 +40,7 @@ func TestBlocks(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)
 	s.quiet("blocks bob -o jsonl", `{"users":[],"version":"0"}`)
-	s.matches("participants conv/1 --add bob --add eve --direct", `DELETIONS conv/1 .* false true false$`)
+	s.matches("participants conv/1 --add bob --add eve --direct"+withoutTerms, `DELETIONS conv/1 .* false true false$`)
 	s.quiet("blocks bob --block eve --block cy", "bob blocks eve")
 	s.matches("blocks bob", `^BLOCKED cy eve$`)
 	s.want(1, "append conv/1 hello --sender eve", "denied")

@@ -43,6 +43,14 @@ func (w *world) enrol(r *room, u user) {
 	}
 }
 
+// found gives a room the settings of a new conversation.
+func (r *room) found() {
+	r.founded, r.privateDeletions, r.quiet, r.everQuiet = true, true, true, true
+	r.alwaysFanOut, r.readersReact = r.id != channel, r.id != channel
+	r.limits = tidemark.ReactionLimits{PerUser: 8}
+	r.setCollapsed(true)
+}
+
 func (r *room) joining(join tidemark.Join) tidemark.ParticipantChange {
 	change := tidemark.ParticipantChange{Add: []tidemark.Join{join}}
 	if r.id == channel {
@@ -98,6 +106,7 @@ func shrink(w *world, r *room, staying user) {
 	w.log(s, "%s fans out up to %d members", r.id, smallRoom)
 	must(s.admin.SetParticipants(w.ctx, r.id, change))
 	w.crossed[toGroup] = w.crossed[toGroup] || r.outgrown
+	r.alwaysFanOut = r.alwaysFanOut || r.outgrown
 	r.mayOutgrow, r.outgrown = true, false
 }
 

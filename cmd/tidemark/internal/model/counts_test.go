@@ -81,7 +81,7 @@ func (s *site) judgeTagPages(w *world, u user, r *room) {
 		return
 	}
 	c := r.recount(r.start(r.members[u]))
-	check(s.compareSelection(w, u, c, fmt.Sprint(tags), client.Tagged(tags...), func(seq seqID) bool {
+	check(s.compareSelection(w, u, c, fmt.Sprint(tags), client.Tagged(tags...), true, func(seq seqID) bool {
 		return slices.ContainsFunc(tags, func(tag string) bool {
 			return slices.Contains(c.tagged[tag], seq) || r.at(seq).isIn(tag)
 		})
@@ -90,14 +90,11 @@ func (s *site) judgeTagPages(w *world, u user, r *room) {
 	if w.chance(2) {
 		what, option, isLeftOut = "all but reactions", client.WithoutReactions(), (*entry).isReaction
 	}
-	check(s.compareSelection(w, u, c, what, option, func(seq seqID) bool { return !isLeftOut(r.at(seq)) }))
-	check(s.compareSelection(w, u, c, "what a screen draws", client.MessagesOnly(), func(seq seqID) bool {
-		e := r.at(seq)
-		return e.revises == 0 && e.reaction.Target == 0 && !(e.silent && e.recalled) && !r.hasVanished(seq)
-	}))
+	check(s.compareSelection(w, u, c, what, option, false, func(seq seqID) bool { return !isLeftOut(r.at(seq)) }))
+	check(s.compareSelection(w, u, c, "what a screen draws", client.MessagesOnly(), false, r.isDrawn))
 	if slices.ContainsFunc(r.entries, func(e entry) bool { return e.expired }) {
 		lasts := func(seq seqID) bool { return !r.hasVanished(seq) }
-		check(s.compareSelection(w, u, c, "all but the expired", client.WithoutExpired(), lasts))
+		check(s.compareSelection(w, u, c, "all but the expired", client.WithoutExpired(), false, lasts))
 	}
 }
 
@@ -109,9 +106,15 @@ func (e *entry) isIn(tag string) bool {
 // maxSelected keeps the pages of a bulk cheap.
 const maxSelected = 80
 
-// compareSelection reads two pages from either end.
+// isDrawn reports whether a page of messages has an entry.
+func (r *room) isDrawn(seq seqID) bool {
+	e := r.at(seq)
+	return e.revises == 0 && e.reaction.Target == 0 && !(e.silent && e.recalled) && !r.hasVanished(seq)
+}
+
+// compareSelection reads two pages from either end. Backward, they have only messages, unless they select by tags.
 func (s *site) compareSelection(
-	w *world, u user, c recount, what string, selection client.ReadOption, selects func(seqID) bool,
+	w *world, u user, c recount, what string, selection client.ReadOption, byTags bool, selects func(seqID) bool,
 ) error {
 	var seqs []seqID
 	for seq := c.from; seq <= c.last(); seq++ {
@@ -121,7 +124,10 @@ func (s *site) compareSelection(
 	}
 	n, start := min(len(seqs), maxSelected), client.Limit(maxSelected)
 	if w.chance(2) {
-		start = client.Newest(maxSelected)
+		if !byTags {
+			seqs = slices.DeleteFunc(seqs, func(seq seqID) bool { return !c.isDrawn(seq) })
+		}
+		n, start = min(len(seqs), maxSelected), client.Newest(maxSelected)
 		slices.Reverse(seqs)
 	}
 	var got, want []string

@@ -64,6 +64,8 @@ type room struct {
 	mutes        map[user]mute
 	title        string
 	alwaysFanOut bool
+	// founded says that it has had members since its last deletion.
+	founded bool
 
 	readersReact, moderatorsMentionAll bool
 	tagMarks                           map[userTag]seqID
@@ -241,6 +243,9 @@ func (ref *reference) notify(u user, d delivery) {
 
 // join adds a participant or changes one. The role 0 keeps the one that it has.
 func (ref *reference) join(r *room, j tidemark.Join) {
+	if !r.founded {
+		r.found()
+	}
 	before, isMember := r.members[j.User]
 	m, event := before, tidemark.EventChanged
 	if !isMember {
@@ -339,6 +344,7 @@ func (ref *reference) delete(r *room, wasTold func(user) bool) {
 	r.lifetime = 0
 	r.title = ""
 	r.alwaysFanOut = false
+	r.founded = false
 	r.exists = false
 	r.wasDeleted = true
 	r.first = r.last() + 1

@@ -14,6 +14,7 @@ import (
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
+	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/wait"
 )
 
@@ -188,7 +189,7 @@ func TestRepliesStayReadAfterCollapsingAgain(t *testing.T) {
 func TestMarksOfThreadsThatAreNotCollapsed(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	s.must(s.c.SetParticipants(t.Context(), room, tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}}))
+	s.must(s.c.SetParticipants(t.Context(), room, bare.Change(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}})))
 	s.say("root")
 	s.say("seen", "thread/1")
 	s.say("unseen", "thread/1")

@@ -241,7 +241,12 @@ func (m *membership) objection(ctx context.Context, user tidemark.Principal, oth
 }
 
 // siftSettings drops the settings of a change that the conversation has already, and those that the cluster decides.
+// A new conversation gets them all, because it starts with several of them on.
 func (m *membership) siftSettings(change *tidemark.ParticipantChange) {
+	if m.conversation.Version == 0 && (m.ours || m.overrule || len(change.Add) > 0) {
+		return
+	}
+	always := change.AlwaysFanOut
 	for s := range settings.Named(change) {
 		wanted := m.conversation
 		s.Apply(&wanted, change)
@@ -253,5 +258,8 @@ func (m *membership) siftSettings(change *tidemark.ParticipantChange) {
 			m.leaveOut("settings of conversations, which the cluster has changed")
 			m.warnf("%s keeps its setting of %s, because its participants were changed in the cluster", m.id, s.Title)
 		}
+	}
+	if change.FanOut != nil { // turning that on would turn this on too
+		change.AlwaysFanOut = always
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/chats"
+	"tidemark/internal/testbed/bare"
 )
 
 func bulkUser(name string) string {
@@ -92,6 +93,7 @@ func TestUpdateMarksAfterAnInterruption(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	s.imports(keeping, posts(), 3, 0)
+	s.must(s.c.SetParticipants(t.Context(), room, bare.Change(tidemark.ParticipantChange{})))
 	s.writes.Store(2)
 	s.move(updating, chats.ReadMattermost, bulkHead+withOneMoreReply(posts()))
 	s.unread(1)

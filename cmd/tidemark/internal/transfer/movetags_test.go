@@ -19,6 +19,7 @@ import (
 	"tidemark/internal/exchange/chats"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/staging/stagingtest"
+	"tidemark/internal/testbed/bare"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -229,6 +230,7 @@ func TestMoveOverAHistoryWithoutTags(t *testing.T) {
 		s.imports(run, file, 0, 0)
 		s.shows("root 👍1; other x1; reply")
 		if run.KeepTimes {
+			s.must(s.c.SetParticipants(s.Context(), room, bare.Change(tidemark.ParticipantChange{})))
 			s.say("live", "thread/1")
 			s.imports(updating, file, 0, 0, "give them their tags:2")
 			s.imports(updating, file, 0, 0, "map[] map[]")
@@ -258,6 +260,7 @@ func TestMoveResumesAmongReactions(t *testing.T) {
 func TestMoveReportsReactionsBeyondTheLiveOnes(t *testing.T) {
 	withAndWithoutTimes(t, func(s *site, run transfer.Move) {
 		s.imports(run, posts(), 3, 0)
+		s.must(s.c.SetParticipants(s.Context(), room, bare.Change(tidemark.ParticipantChange{})))
 		for i := range tidemark.MaxReactionKeys - 1 {
 			s.react("dee", 1, fmt.Sprint(i), false)
 		}

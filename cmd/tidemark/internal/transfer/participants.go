@@ -26,12 +26,6 @@ func (e *Export) participants(
 	} else if err != nil {
 		return 0, err
 	}
-	if settings == (tidemark.Conversation{Version: settings.Version}) { // only a change makes the copy a conversation
-		change := &exchange.Conversation{PrivateReadMarks: new(true)}
-		if err := lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: change}); err != nil {
-			return 0, err
-		}
-	}
 	line := exchange.ConversationOf(settings)
 	if err := lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: line}); err != nil {
 		return 0, err

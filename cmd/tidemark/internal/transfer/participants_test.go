@@ -10,6 +10,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
+	"tidemark/internal/testbed/bare"
 )
 
 func roster(ctx context.Context, t *testing.T, c *client.Client) string {
@@ -66,9 +67,11 @@ func TestAConversationThatAllHaveLeftStaysOne(t *testing.T) {
 	t.Parallel()
 	for _, messenger := range []bool{false, true} {
 		ctx, from := connect(t)
-		for _, change := range []tidemark.ParticipantChange{
-			{Add: []tidemark.Join{{User: "bob"}}, Messenger: messenger}, {Remove: []tidemark.Principal{"bob"}},
-		} {
+		join := tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}}
+		if !messenger {
+			join = bare.Change(join)
+		}
+		for _, change := range []tidemark.ParticipantChange{join, {Remove: []tidemark.Principal{"bob"}}} {
 			if _, err := from.SetParticipants(ctx, "conv/1", change); err != nil {
 				t.Fatal(err)
 			}

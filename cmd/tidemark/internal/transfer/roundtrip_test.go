@@ -10,6 +10,7 @@ import (
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/timetext"
+	"tidemark/internal/testbed/bare"
 )
 
 // load imports an export in one of the four ways.
@@ -45,7 +46,7 @@ func taggedExport(t *testing.T) string {
 	}
 	s.react("cy", 2, "👍", true)
 	s.must(s.c.Redact(s.Context(), room, 1))
-	s.must(s.c.SetParticipants(s.Context(), room, tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}}))
+	s.must(s.c.SetParticipants(s.Context(), room, bare.Change(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}})))
 	for _, field := range []string{"readers_react", "moderators_mention_all", "lifetime"} {
 		if strings.Contains(string(exportAll(s.Context(), t, s.c)), field) {
 			t.Errorf("the export has %s, which earlier releases refuse", field)

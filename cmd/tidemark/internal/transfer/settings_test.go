@@ -33,15 +33,21 @@ func eachSetting(t *testing.T) (all []oneSetting) {
 		if slices.Contains(noSettings, field.Name) {
 			continue
 		}
-		one := oneSetting{field: field.Name, want: tidemark.Conversation{Count: 1}}
+		one := oneSetting{field: field.Name, want: tidemark.Conversation{
+			Count: 1, AlwaysFanOut: true, ReadersReact: true, CollapsedThreads: true, PrivateDeletions: true,
+			QuietReactions: true, ReactionLimits: tidemark.ReactionLimits{PerUser: 8}, ChannelAbove: 10_000,
+		}}
 		one.change.Add = []tidemark.Join{{User: "ann"}}
 		value := reflect.New(field.Type.Elem())
 		reflect.ValueOf(&one.change).Elem().FieldByIndex(field.Index).Set(value)
-		if field.Name == "FanOut" { // the only one that is on by default
-			one.want.WithoutFanOut = true
+		if field.Name == "FanOut" {
+			one.want.WithoutFanOut, one.want.AlwaysFanOut, one.want.ReadersReact = true, false, false
 		} else {
-			fill(t, value.Elem())
-			reflect.ValueOf(&one.want).Elem().FieldByName(field.Name).Set(value.Elem())
+			wanted := reflect.ValueOf(&one.want).Elem().FieldByName(field.Name)
+			if wanted.IsZero() {
+				value.Elem().SetBool(true)
+			}
+			wanted.Set(value.Elem())
 		}
 		all = append(all, one)
 	}
@@ -50,23 +56,6 @@ func eachSetting(t *testing.T) (all []oneSetting) {
 		t.Fatalf("a change has %d settings, and a conversation %d", len(all), fields-versionAndCount)
 	}
 	return all
-}
-
-func fill(t *testing.T, value reflect.Value) {
-	switch {
-	case value.Kind() == reflect.Bool:
-		value.SetBool(true)
-	case value.Kind() == reflect.String:
-		value.SetString("x")
-	case value.CanUint():
-		value.SetUint(7)
-	case value.Kind() == reflect.Struct:
-		for i := range value.NumField() {
-			fill(t, value.Field(i))
-		}
-	default:
-		t.Fatalf("the test has no value of the type %v", value.Type())
-	}
 }
 
 func (s *site) hasSettings(where string, all []oneSetting) {

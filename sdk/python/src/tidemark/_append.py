@@ -26,7 +26,8 @@ class AppendOptions(TypedDict, total=False):
     # By default the time in an id that the SDK has made. With an id of your own, a late retry needs one.
     client_time: datetime | None
     expected_last_seq_id: int | None
-    # Puts a reference into the inbox of each participant or recipient, and into each of `inboxes`.
+    # Puts a reference into the inbox of each participant or recipient. That is the default, except for recipients
+    # beside `inboxes`. False skips the recipients of a timeline that is no conversation.
     fan_out: bool
     inboxes: Iterable[str]
     advance_sender_cursor: bool
@@ -86,7 +87,7 @@ def encode(
     tags: Iterable[str] | None = None,
     client_time: datetime | None = None,
     expected_last_seq_id: int | None = None,
-    fan_out: bool = False,
+    fan_out: bool | None = None,
     inboxes: Iterable[str] = (),
     advance_sender_cursor: bool = False,
     advance_own_line: bool = False,
@@ -126,8 +127,8 @@ def encode(
         append.fan_out_inboxes.extend(_utf8("inboxes", inbox) for inbox in inboxes)
         if len(append.fan_out_inboxes) > 1000:
             raise invalid("inboxes", "must be at most 1000")
-    if fan_out:
-        append.fan_out_recipients = True
+    if fan_out is not None:
+        append.fan_out_recipients = fan_out
     if advance_sender_cursor:
         append.advance_sender = True
     if append.ByteSize() > 1 << 20:
@@ -155,7 +156,7 @@ def to_request(append: pb.FramedAppend) -> pb.AppendRequest:
         request.client_time.FromNanoseconds(append.client_time)
     if append.HasField("expected_last_seq_id"):
         request.expected_last_seq_id = append.expected_last_seq_id
-    if append.fan_out_recipients or append.fan_out_inboxes:
+    if append.HasField("fan_out_recipients") or append.fan_out_inboxes:
         request.fan_out.recipients = append.fan_out_recipients
         request.fan_out.inboxes.extend(inbox.decode() for inbox in append.fan_out_inboxes)
     return request

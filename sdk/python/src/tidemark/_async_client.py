@@ -437,8 +437,8 @@ class AsyncClient(Dialogs):
 
         `quiet_reactions` delivers a reaction only to its sender and the author, and `reaction_limits` replaces the
         limits of reactions. A conversation without `fan_out` is a channel. A join that brings more participants than
-        `channel_above` makes it one. `messenger` gives all settings that a messenger should have, unless the call sets
-        them otherwise.
+        `channel_above` makes it one. A new conversation has all settings that a messenger should have, unless the call
+        sets them otherwise. `messenger` gives them to an older one.
         """
         request = pb.SetParticipantsRequest(
             timeline=timeline,

@@ -36,9 +36,7 @@ func appendCommand(a *kit.App) *cobra.Command {
 The first append creates the timeline. The command prints the message's SeqId once a majority of the
 nodes has it on disk. With --message-id it is safe to repeat: the message is appended only once.
 
-In a conversation, the message also goes to the participants' inboxes if you give --fan-out, or if
-the conversation was made with "tidemark participants --messenger". A note on standard error says if
-it reached none. A script gets that note only for the first ten entries of a timeline.
+The message also goes to the inboxes of the timeline's participants or recipients.
 
 A reaction, with --tag react/SEQ/KEY or unreact/SEQ/KEY, is silent and has no payload by default.`,
 		Example: `  tidemark append conv/42 "hello" --sender alice
@@ -65,14 +63,15 @@ A reaction, with --tag react/SEQ/KEY or unreact/SEQ/KEY, is silent and has no pa
 			if f.silent {
 				draft = draft.Silently()
 			}
-			return appendMessage(cmd.Context(), a, &f, draft, options)
+			return appendMessage(cmd.Context(), a, draft, options)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.id, "message-id", "", "`id` of the message; a new UUID by default")
 	flags.StringVar(&f.sender, "sender", "", "who sends the message")
 	flags.StringVar(&f.kind, "type", "text", "type of the payload, such as text or image/png")
-	flags.BoolVar(&f.fanOut, "fan-out", false, "also deliver to the inboxes in the timeline's recipient set")
+	flags.BoolVar(&f.fanOut, "fan-out", false,
+		"deliver to the recipient set also beside --to, or if the set is from release 0.6; =false skips a plain set")
 	flags.BoolVar(&f.silent, "silent", false, "a reaction or notice: it is unread to nobody, and no preview")
 	flags.StringArrayVar(&f.inboxes, "to", nil, "also deliver to this `inbox`; may be repeated")
 	flags.BoolVar(&f.advance, "advance-sender-cursor", false,
@@ -102,6 +101,8 @@ func (f *appendFlags) options(given func(string) bool) (options []client.AppendO
 	}
 	if f.fanOut {
 		options = append(options, client.FanOut())
+	} else if given("fan-out") {
+		options = append(options, client.WithoutFanOut())
 	}
 	for _, inbox := range f.inboxes {
 		options = append(options, client.FanOutTo(tidemark.TimelineID(inbox)))
@@ -135,21 +136,17 @@ func fillDraft(
 }
 
 func appendMessage(
-	ctx context.Context, a *kit.App, f *appendFlags, draft client.Draft, options []client.AppendOption,
+	ctx context.Context, a *kit.App, draft client.Draft, options []client.AppendOption,
 ) error {
 	return a.Call(ctx, func(ctx context.Context, c *client.Client) error {
 		result, err := c.Append(ctx, draft, options...)
 		if err != nil {
 			return err
 		}
-		err = a.PrintOne(appendDocumentOf(result), func(t *kit.Table) {
+		return a.PrintOne(appendDocumentOf(result), func(t *kit.Table) {
 			t.Row("TIMELINE", "SEQ", "MESSAGE ID", "SERVER TIME", "DUPLICATE", "INBOXES")
 			t.Row(result.Timeline, result.SeqID, result.ID, result.ServerTime, result.Duplicate, result.Inboxes)
 		})
-		if err == nil && !f.fanOut {
-			noteUndelivered(ctx, a, c, result, f.attributes.reacts())
-		}
-		return err
 	})
 }
 

@@ -38,7 +38,7 @@ func readCommand(a *kit.App) *cobra.Command {
 		Short: "Read messages from a timeline",
 		Long: `Read one page of a timeline, or with --all everything from there on. A page is printed in order of
 SeqId, even if it was read backward. A table shows tags in brackets, and summaries in parentheses.`,
-		Example: `  tidemark read conv/42 --newest --limit 20 --messages-only
+		Example: `  tidemark read conv/42 --newest --limit 20
   tidemark read conv/42 --from 100 --all -o jsonl
   tidemark read conv/42 --before 100
   tidemark read conv/42 --from-time 2026-01-01T09:00:00Z --to-time 2026-01-01T17:00:00Z --sender ann
@@ -68,7 +68,7 @@ SeqId, even if it was read backward. A table shows tags in brackets, and summari
 	flags.StringVar(&f.toTime, "to-time", "", "end at this server time, in `RFC3339`, or with this whole date in UTC")
 	flags.StringVar(&f.sender, "sender", "", "read only the entries of this `user`, or of this user#device")
 	flags.BoolVar(&f.messagesOnly, "messages-only", false,
-		"leave out the entries of edits, reactions, recalls and expiries")
+		"leave out the entries of edits, reactions, recalls and expiries, as a backward read without --tag does")
 	flags.BoolVar(&f.backward, "backward", false, "read toward older messages")
 	flags.BoolVar(&f.all, "all", false, "read to the end instead of one page")
 	flags.IntVar(&f.limit, "limit", tidemark.DefaultPageMessages, "maximum number of messages in a page, 1 to 1000")
@@ -200,7 +200,7 @@ func readPage(
 		}
 		return kit.PrintList(a, document, document.Messages, func(t *kit.Table) {
 			messageRows(t, page.Messages)
-			if len(page.Messages) == 0 {
+			if len(page.Messages) == 0 && !page.More {
 				t.Row("")
 				t.Row("No messages there. The timeline ends at " + page.Timeline.Last.String() + ".")
 			}

@@ -45,8 +45,10 @@ a setting, change them instead, in one step of at most 1,000 users. It is safe t
 
 A participant has what the grants with --participants allow, from its join to its removal. A writer
 reads and writes, a reader only reads, and a moderator also redacts the messages of others. Adding a
-participant again changes only what --role and --history all say.`,
-		Example: `  tidemark participants conv/42 --add alice --add bob --messenger
+participant again changes only what --role and --history all say.
+
+A new conversation has the settings that --messenger lists. With --fan-out=false, its readers do not react.`,
+		Example: `  tidemark participants conv/42 --add alice --add bob
   tidemark participants conv/42 --add carol --role moderator --history all --mark-read
   tidemark participants conv/42 --remove bob --message "bob has left"
   tidemark participants conv/42

@@ -94,8 +94,8 @@ final class Drafts {
     if (request.hasExpectedLastSeqId()) {
       framed.setExpectedLastSeqId(request.getExpectedLastSeqId());
     }
-    if (request.getFanOut().getRecipients()) {
-      framed.setFanOutRecipients(true);
+    if (request.getFanOut().getRecipients() || (request.hasFanOut() && request.getFanOut().getInboxesCount() == 0)) {
+      framed.setFanOutRecipients(request.getFanOut().getRecipients());
     }
     request.getFanOut().getInboxesList().forEach(inbox -> framed.addFanOutInboxes(ByteString.copyFromUtf8(inbox)));
     if (request.getAdvanceSenderCursor()) {

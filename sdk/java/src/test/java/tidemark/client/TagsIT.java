@@ -75,8 +75,8 @@ class TagsIT {
 
   @Test
   void keepsMentionsThreadsReactionsAndLifetimes() {
-    client.setParticipants(
-        SetParticipantsRequest.newBuilder().setTimeline("c").addAdd(Join.newBuilder().setUser("bob")).build());
+    client.setParticipants(SetParticipantsRequest.newBuilder().setTimeline("c").setCollapsedThreads(false)
+        .addAdd(Join.newBuilder().setUser("bob")).build());
     say();
     say(THREAD, THREAD);
     client.append(Tags.react("c", 1, "yes", "bob"));
