@@ -11,13 +11,13 @@ func TestAPlainAppendReachesTheRecipients(t *testing.T) {
 	s.quiet("append conv/1 hello --sender ann")
 	s.quiet("read inbox/bob", "hello")
 	s.quiet("participants conv/2 --add ann --always-fan-out=false")
-	s.quiet("append conv/2 hi -o json", `"inboxes": 0`)
+	s.lacks("append conv/2 hi -o json", "inboxes")
 
 	s.quiet("recipients news --add inbox/ann --add inbox/bob")
 	s.quiet("append news hi -o json", `"inboxes": 2`)
 	s.quiet("append news hi --to inbox/cat -o json", `"inboxes": 1`)
 	s.quiet("append news hi --to inbox/cat --fan-out -o json", `"inboxes": 3`)
-	s.quiet("append news hi --fan-out=false -o json", `"inboxes": 0`)
+	s.lacks("append news hi --fan-out=false -o json", "inboxes")
 }
 
 func TestAckOfADeviceMovesTheReadMarkOfItsUser(t *testing.T) {
