@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 	"google.golang.org/grpc"
 
 	"tidemark"
@@ -108,6 +110,7 @@ func ReadKey(path string) (ed25519.PrivateKey, error) {
 	if err != nil {
 		return nil, err
 	}
+	text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text) // for files that Windows has saved
 	key, err := jwt.ParseEdPrivateKeyFromPEM(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s has no private Ed25519 key: %w", path, err)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"tidemark/internal/exchange/jsonstream"
 	"tidemark/internal/files/textfile"
@@ -16,17 +15,6 @@ import (
 // Text returns the content of source as UTF-8. It recognizes gzip and the encodings of package textfile, and reads
 // nothing before the first Read.
 func Text(source io.Reader) io.Reader { return textfile.NewReader(&unpacker{source: source}) }
-
-// otherFiles are the first bytes of files that people take for text, and what to do about them.
-var otherFiles = [][2]string{
-	{"PK\x03\x04", "a zip file or a workbook; for an export of a messenger give --from slack or --from mattermost, " +
-		"and save a workbook as CSV"},
-	{"\xd0\xcf\x11\xe0", "a workbook; save it as CSV"},
-	{"\x28\xb5\x2f\xfd", "compressed with zstd; unpack it, or use gzip"},
-	{"\xfd7zX", "compressed with xz; unpack it, or use gzip"},
-	{"BZh9", "compressed with bzip2; unpack it, or use gzip"},
-	{"PGDM", "an archive of pg_dump; write the table with COPY"},
-}
 
 type unpacker struct {
 	source  io.Reader
@@ -46,7 +34,7 @@ func (u *unpacker) Read(p []byte) (int, error) {
 
 func unpack(source io.Reader) (io.Reader, error) {
 	buffered := bufio.NewReader(source)
-	start, err := buffered.Peek(4)
+	start, err := buffered.Peek(2)
 	switch {
 	case err == io.EOF:
 		return bytes.NewReader(start), nil // A terminal reports its end only once.
@@ -54,11 +42,6 @@ func unpack(source io.Reader) (io.Reader, error) {
 		return nil, err
 	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
 		return gzip.NewReader(buffered)
-	}
-	for _, other := range otherFiles {
-		if string(start) == other[0] {
-			return nil, errors.New("the file is " + other[1])
-		}
 	}
 	return buffered, nil
 }
@@ -78,9 +61,6 @@ type Values struct {
 // NewValues returns the Values of UTF-8 text.
 func NewValues(text io.Reader) *Values { return &Values{text: bufio.NewReaderSize(text, 64<<10)} }
 
-var errLateMark = errors.New("begins with a byte order mark, as when files are concatenated; " +
-	"import them one by one, or remove the mark")
-
 // Next returns the next value, which may not be valid JSON, and its first line. The bytes are valid until the next
 // call. At the end it returns io.EOF. After a *LineError it may be called again; any other error is final.
 func (v *Values) Next() ([]byte, int, error) {
@@ -98,8 +78,6 @@ func (v *Values) Next() ([]byte, int, error) {
 		switch {
 		case err != nil:
 			return nil, v.line, err
-		case bytes.HasPrefix(line, []byte("\ufeff")):
-			return nil, v.line, &LineError{v.line, errLateMark}
 		case len(bytes.TrimSpace(line)) > 0:
 			return line, v.line, nil
 		}
@@ -167,17 +145,4 @@ func (v *Values) readLine() ([]byte, error) {
 			return bytes.TrimSuffix(line, []byte("\n")), nil
 		}
 	}
-}
-
-// withHint adds to the error of a line what its file probably is.
-func withHint(err error, line []byte, first bool) error {
-	switch {
-	case bytes.Contains(line, []byte("}\r{")):
-		return fmt.Errorf("%w; the lines end in CR alone: save the file with LF or CRLF", err)
-	case first && !bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")) && bytes.ContainsAny(line, ",;\t|"):
-		return fmt.Errorf("%w; for a table give --from csv", err)
-	case first && strings.HasPrefix(err.Error(), "unknown field"):
-		return fmt.Errorf("%w; for a file of another system give --map or --from", err)
-	}
-	return err
 }

@@ -36,7 +36,6 @@ type Reader struct {
 	counter *countingReader
 	values  *Values
 	size    int64
-	begun   bool
 	omitted Omitted
 	// serverTime and seq are those of ServerTime and SeqID.
 	serverTime time.Time
@@ -139,11 +138,8 @@ func (r *Reader) NextRecord() (record Record, line int, err error) {
 	if err != nil {
 		return record, line, err
 	}
-	record, err = r.decode(value)
-	first := !r.begun
-	r.begun = true
-	if err != nil {
-		return Record{}, line, &LineError{line, withHint(err, value, first)}
+	if record, err = r.decode(value); err != nil {
+		return Record{}, line, &LineError{line, err}
 	}
 	return record, line, nil
 }

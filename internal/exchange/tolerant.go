@@ -84,7 +84,7 @@ func TextOf(value jsontext.Value) (text string, ok bool) {
 // those of Unmarshal.
 func UnmarshalForeign[T any](text []byte, target *T) error {
 	if err := json.Unmarshal(text, target); err != nil {
-		return withHint(explain(err, reflect.TypeFor[T]()), text, false)
+		return explain(err, reflect.TypeFor[T]())
 	}
 	return nil
 }

@@ -55,18 +55,14 @@ func TestOtherSpellingsOfJSON(t *testing.T) {
 		strings.Replace(one, `"2024-03-05 10:15:30+00"`, "1709633730000", 1): "1" + read,
 		strings.Replace(one, "+00", "", 1): `line 1: client_time is "2024-03-05 10:15:30": ` +
 			"the zone is missing; give --time-zone",
-		strings.Replace(one, `"sender"`, `"body"`, 1): "line 1: body is given twice",
-		strings.Replace(one, `"sender":null`, `"user":"a"`, 1): `line 1: unknown field "user"; ` +
-			"for a file of another system give --map",
-		"PK\x03\x04": "read line 1: the file is a zip file or a workbook",
+		strings.Replace(one, `"sender"`, `"body"`, 1):          "line 1: body is given twice",
+		strings.Replace(one, `"sender":null`, `"user":"a"`, 1): `line 1: unknown field "user"`,
+		"PK\x03\x04": "line 1: is not JSON",
 	} {
 		if got := readTolerantly(strings.NewReader(text)); !strings.HasPrefix(got, want) ||
 			strings.HasSuffix(want, "\n") && got != want {
 			t.Errorf("%q:\n%s\nwant\n%s", text, got, want)
 		}
-	}
-	if got := readTolerantly(strings.NewReader("id,room\n")); !strings.Contains(got, "give --from csv") {
-		t.Errorf("a table: %s", got)
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
 	"gopkg.in/ini.v1"
+
+	"tidemark/internal/files/textfile"
 )
 
 // findCredentials makes no request. It never looks into the home directory.
@@ -49,7 +51,7 @@ func (f keyFile) RetrieveWithCredContext(*credentials.CredContext) (credentials.
 }
 
 func (f keyFile) Retrieve() (credentials.Value, error) {
-	text, err := os.ReadFile(f.name)
+	text, err := textfile.Read(f.name)
 	if err != nil {
 		return credentials.Value{}, fmt.Errorf("read the credentials for S3: %w", err)
 	}
@@ -57,7 +59,7 @@ func (f keyFile) Retrieve() (credentials.Value, error) {
 	if err != nil {
 		// The parser's error quotes a line, which may be the secret.
 		return credentials.Value{}, fmt.Errorf("%s is not a credentials file of AWS: "+
-			"it needs a line [%s], and lines of the form name = value", f.name, f.profile)
+			"it needs a line [%s], and lines of the form name = value, in UTF-8", f.name, f.profile)
 	}
 	section := file.Section(f.profile)
 	keys := credentials.Value{

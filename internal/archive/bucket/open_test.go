@@ -63,7 +63,7 @@ func TestOptionsThatAreRefused(t *testing.T) {
 		"must not contain":         func(o *bucket.Options) { o.Endpoint = "https://id:hunter2@127.0.0.1:1" },
 		"without a path":           func(o *bucket.Options) { o.Endpoint += "/hunter2" },
 		"must be https":            func(o *bucket.Options) { o.Endpoint = "ftp://127.0.0.1:1" },
-		"no PEM certificate":       func(o *bucket.Options) { o.CAFile = malformed },
+		"not in PEM":               func(o *bucket.Options) { o.CAFile = malformed },
 		"between 5 MiB and 5 GiB":  func(o *bucket.Options) { o.PartBytes = bucket.MinPartBytes - 1 },
 		"endpoint with https": func(o *bucket.Options) {
 			o.Endpoint = "http://127.0.0.1:1"

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7"
+
+	"tidemark/internal/auth/pki"
 )
 
 const (
@@ -78,7 +80,7 @@ func newTransport(endpoint *url.URL, o Options) (*http.Transport, error) {
 	if name == "" {
 		return transport, nil
 	}
-	text, err := os.ReadFile(name)
+	authorities, err := pki.ReadCertificates(name)
 	if err != nil {
 		return nil, fmt.Errorf("read the CA file for S3: %w", err)
 	}
@@ -86,8 +88,8 @@ func newTransport(endpoint *url.URL, o Options) (*http.Transport, error) {
 	if err != nil {
 		roots = x509.NewCertPool()
 	}
-	if !roots.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s has no PEM certificate", name)
+	for _, authority := range authorities {
+		roots.AddCert(authority)
 	}
 	transport.TLSClientConfig = &tls.Config{RootCAs: roots}
 	return transport, nil

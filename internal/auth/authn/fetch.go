@@ -98,8 +98,5 @@ func get(ctx context.Context, address string) ([]byte, error) {
 		return nil, fmt.Errorf("status %d", response.StatusCode)
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxKeySetBytes))
-	if err != nil {
-		return nil, err
-	}
-	return textfile.Decode(body)
+	return textfile.Decode(body), err
 }

@@ -10,8 +10,8 @@ import (
 // identified by their address, because each node fetches them at another time.
 func (v *Verifier) Fingerprints() (keys []string, secret string) {
 	set := v.keys.Load()
-	if n := len(set.secrets); n > 0 {
-		secret = fmt.Sprintf("%x", sha256.Sum256(set.secrets[n-1]))
+	if set.secret != nil {
+		secret = fmt.Sprintf("%x", sha256.Sum256(set.secret))
 	}
 	if address := v.fetches.getAddress(); address != "" {
 		return []string{address}, secret

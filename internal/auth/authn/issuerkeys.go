@@ -7,10 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"tidemark"
 	"tidemark/internal/auth/reload"
@@ -97,7 +94,7 @@ func (v *Verifier) refresh(ctx context.Context, force bool) error {
 
 // publish keeps the set in force if nothing has changed, so connections keep the callers that they have verified.
 func (v *Verifier) publish(next keySet) {
-	if old := v.keys.Load(); old.text != next.text || !slices.EqualFunc(old.secrets, next.secrets, bytes.Equal) {
+	if old := v.keys.Load(); old.text != next.text || !bytes.Equal(old.secret, next.secret) {
 		v.keys.Store(&next)
 		if !next.covers(old) {
 			v.withdrawals.Add(1)
@@ -167,8 +164,7 @@ func (v *Verifier) readKeyFile(set *keySet) error {
 	return nil
 }
 
-// readSecret puts the secret into set. A file with a byte order mark has two readings, and both count: the issuer
-// may have the text that somebody has pasted, or the bytes of the same file.
+// readSecret puts the secret into set.
 func (v *Verifier) readSecret(set *keySet) error {
 	if v.options.SecretFile == "" {
 		return nil
@@ -177,18 +173,16 @@ func (v *Verifier) readSecret(set *keySet) error {
 	if err != nil {
 		return fmt.Errorf("--jwt-secret-file: %w", err)
 	}
-	secrets := [][]byte{bytes.TrimRight(data, "\r\n")}
-	if text, err := textfile.Decode(data); err == nil && !bytes.Equal(text, data) {
-		if text = bytes.TrimRight(text, "\r\n"); utf8.Valid(text) && !bytes.ContainsFunc(text, unicode.IsControl) {
-			secrets = append(secrets, text)
-		}
+	text := textfile.Decode(data)
+	secret := bytes.TrimRight(text, "\r\n")
+	switch {
+	case !bytes.Equal(text, data) && bytes.ContainsFunc(secret, func(r rune) bool { return r < ' ' || r > '~' }):
+		// Random bytes can begin with a mark. Decoding them would refuse every token, without a reason.
+		return tidemark.Invalid("jwt-secret-file", "has a byte order mark before a secret that is not ASCII; "+
+			"save a text without the mark, or make a new secret with `openssl rand -hex 32`")
+	case len(secret) < minSecretBytes:
+		return tidemark.Invalid("jwt-secret-file", "has %d bytes; HS256 needs at least %d", len(secret), minSecretBytes)
 	}
-	for _, secret := range secrets {
-		if len(secret) < minSecretBytes {
-			return tidemark.Invalid("jwt-secret-file", "has %d bytes; HS256 needs at least %d",
-				len(secret), minSecretBytes)
-		}
-	}
-	set.secrets = secrets
+	set.secret = secret
 	return nil
 }

@@ -30,8 +30,8 @@ const (
 // keySet has the keys of the issuer at one moment. It never changes once it is in force.
 type keySet struct {
 	issuerKeys
-	// secrets are the readings of the one secret for HS256.
-	secrets [][]byte
+	// secret is that of HS256, or nil.
+	secret []byte
 	// withdrawn has the ids of the last keys that the issuer has removed.
 	withdrawn []string
 }
@@ -79,10 +79,8 @@ func (s *keySet) find(token *jwt.Token) (any, error) {
 	}
 	var fitting jwt.VerificationKeySet
 	algorithm, id := usualName(token.Method.Alg()), keyID(token)
-	if algorithm == "HS256" {
-		for _, secret := range s.secrets {
-			fitting.Keys = append(fitting.Keys, secret)
-		}
+	if algorithm == "HS256" && s.secret != nil {
+		fitting.Keys = append(fitting.Keys, s.secret)
 	}
 	for _, k := range s.public {
 		if slices.Contains(k.algorithms, algorithm) && (k.id == id || k.id == "" || id == "") {
@@ -120,7 +118,7 @@ func (s *keySet) covers(old *keySet) bool {
 			return false
 		}
 	}
-	return slices.EqualFunc(s.secrets, old.secrets, bytes.Equal)
+	return bytes.Equal(s.secret, old.secret)
 }
 
 func (k publicKey) equal(other publicKey) bool {
@@ -144,10 +142,14 @@ func parseKeys(text []byte) (keys issuerKeys, err error) {
 		}
 	case json.Unmarshal(text, &byID) == nil:
 		for id, certificate := range byID {
-			keys.addPEM(id, certificate)
+			if err := keys.addPEM(id, certificate); err != nil {
+				keys.add(id, "", nil, err)
+			}
 		}
 	default:
-		keys.addPEM("", keys.text)
+		if err := keys.addPEM("", keys.text); err != nil {
+			return keys, err
+		}
 	}
 	slices.Sort(keys.skipped)
 	if len(keys.public) > maxKeys || len(keys.public) == 0 && set.Keys == nil {
@@ -164,18 +166,18 @@ func (k *issuerKeys) countError() error {
 	return fmt.Errorf("there are %d public keys, and the limit is 1 to %d; %s", len(k.public), maxKeys, why)
 }
 
-func (k *issuerKeys) addPEM(id, text string) {
-	rest := []byte(strings.ReplaceAll(text, "\ufeff", "")) // files that were joined have a mark before each part
+func (k *issuerKeys) addPEM(id, text string) error {
 	begun := strings.Count(text, "-----BEGIN")
-	for block, rest := pem.Decode(rest); block != nil; block, rest = pem.Decode(rest) {
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
 		begun--
 		key, err := parseDER(block.Type, block.Bytes)
 		k.add(id, "", key, err)
 	}
 	if begun > 0 { // package pem skips such a block without an error
-		k.add(id, "", nil, errors.New("its PEM block is cut off or damaged; "+
-			"copy it again, with its line breaks and without indentation"))
+		return errors.New("a PEM block is cut off or damaged; " +
+			"copy it again, with its line breaks and without indentation or a byte order mark before it")
 	}
+	return nil
 }
 
 // parseDER takes only the key from a certificate. The operator trusts the file or address that it comes from.

@@ -54,7 +54,6 @@ func TestFormsOfKeys(t *testing.T) {
 		"odd unused fields":     jwksWith(rsaKey, map[string]any{"key_ops": "verify", "x5u": 7}),
 		"a byte order mark":     append([]byte("\ufeff"), jwksWith(rsaKey, nil)...),
 		"UTF-16":                asUTF16(jwksWith(rsaKey, nil)),
-		"two joined PEM files":  []byte("\ufeff" + string(pemOf(ecKey)) + "\ufeff" + string(pemOf(rsaKey))),
 		"PEM with Windows ends": []byte(strings.ReplaceAll(string(certificate), "\n", "\r\n")),
 	} {
 		v, err := NewVerifier(tokenOptions(file(t, text)))
@@ -99,6 +98,7 @@ func TestUnusableKeysAreReported(t *testing.T) {
 	for says, text := range map[string][]byte{
 		"it is a private key": private, "it must be a JWK set": nil, "there are 0": []byte(`{"keys": []}`),
 		"there are 0 public":  jwksWith(rsaKey, map[string]any{"use": "enc"}),
+		"a byte order mark":   []byte("\ufeff" + string(pemOf(ecKey)) + "\ufeff" + string(pemOf(rsaKey))),
 		"without indentation": []byte("  " + strings.ReplaceAll(string(pemOf(edKey)), "\n", "\n  ")),
 	} {
 		name := file(t, text)
@@ -111,11 +111,11 @@ func TestUnusableKeysAreReported(t *testing.T) {
 
 func TestSecretsAsPeopleSaveThem(t *testing.T) {
 	t.Parallel()
-	binary := append([]byte{0xff, 0xfe}, secret...)
+	binary := append([]byte{0xff, 0}, secret...)
 	for name, c := range map[string]struct{ saved, used []byte }{
-		"a byte order mark":             {append([]byte("\ufeff"), secret...), secret},
-		"UTF-16":                        {asUTF16([]byte(string(secret) + "\r\n")), secret},
-		"bytes that look like its mark": {binary, binary},
+		"a byte order mark": {append([]byte("\ufeff"), secret...), secret},
+		"UTF-16":            {asUTF16([]byte(string(secret) + "\r\n")), secret},
+		"bytes":             {binary, binary},
 	} {
 		o := tokenOptions("")
 		o.Algorithms = []string{"HS256"}
@@ -127,5 +127,10 @@ func TestSecretsAsPeopleSaveThem(t *testing.T) {
 		if _, err := d.show(sign(jwt.SigningMethodHS256, secret[1:], "", nil)); err != tidemark.ErrUnauthenticated {
 			t.Errorf("%s, and another secret: %v", name, err)
 		}
+	}
+	o := tokenOptions("")
+	o.Algorithms, o.SecretFile = []string{"HS256"}, file(t, append([]byte{0xff, 0xfe}, secret...))
+	if _, err := NewVerifier(o); err == nil || !strings.Contains(err.Error(), "byte order mark") {
+		t.Errorf("bytes that begin with a mark: %v", err)
 	}
 }

@@ -43,11 +43,11 @@ func (f Files) parseKeyPair(cert, key string) (pair tls.Certificate, chain []*x5
 	if chain, err = parseAll([]byte(cert), certificateBlock, x509.ParseCertificate); err != nil {
 		return pair, nil, fmt.Errorf("%s: %w", f.Cert, err)
 	}
-	keyText := withoutMarks([]byte(key))
+	keyText := []byte(key)
 	if err := checkKeyText(keyText); err != nil {
 		return pair, nil, fmt.Errorf("%s: %w", f.Key, err)
 	}
-	if pair, err = tls.X509KeyPair(withoutMarks([]byte(cert)), keyText); err == nil {
+	if pair, err = tls.X509KeyPair([]byte(cert), keyText); err == nil {
 		pair.Leaf = chain[0]
 		return pair, chain, nil
 	}

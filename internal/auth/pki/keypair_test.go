@@ -50,9 +50,13 @@ func TestFilesAsWindowsSavesThem(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, ofNode, ofClient)
 		}
 	}
-	good.CA = saved(t, mark, other, mark, must.Get(os.ReadFile(good.CA)))
-	if _, err := open(good, "n1"); err != nil {
-		t.Errorf("a bundle of two such files: %v", err)
+	for _, file := range []*string{&good.CA, &good.Key} {
+		whole := *file
+		*file = saved(t, mark, other, mark, must.Get(os.ReadFile(whole)))
+		if _, err := open(good, "n1"); err == nil || !strings.Contains(err.Error(), "byte order mark") {
+			t.Errorf("%s, joined to another such file: %v", whole, err)
+		}
+		*file = whole
 	}
 }
 

@@ -23,7 +23,6 @@ const (
 // parseAll parses the blocks of one type. It fails if there is none, or if any block is cut off or
 // damaged: package pem would skip such a block, and a file that is half written would look whole.
 func parseAll[T any](text []byte, blockType string, parse func([]byte) (T, error)) (all []T, err error) {
-	text = withoutMarks(text)
 	begun := bytes.Count(text, []byte("-----BEGIN"))
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		begun--
@@ -46,25 +45,24 @@ func parseAll[T any](text []byte, blockType string, parse func([]byte) (T, error
 }
 
 var errDamagedBlock = errors.New("a PEM block is cut off or damaged; " +
-	"copy the file again, with its line breaks and without indentation")
-
-// withoutMarks removes byte order marks. A bundle that was joined from several files has one before each part.
-func withoutMarks(text []byte) []byte { return bytes.ReplaceAll(text, []byte("\ufeff"), nil) }
+	"copy it again, with its line breaks and without indentation or a byte order mark before it")
 
 // lacksBlock returns an error that says what a text has instead of a block of the type.
 func lacksBlock(text []byte, blockType string) error {
 	var found []string
+	begun := bytes.Count(text, []byte("-----BEGIN"))
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		begun--
 		if quoted := fmt.Sprintf("%q", block.Type); !slices.Contains(found, quoted) {
 			found = append(found, quoted)
 		}
 	}
-	instead := "the file is not in PEM"
+	instead := "the file is not in PEM, or not in UTF-8"
 	switch {
+	case begun != 0:
+		return errDamagedBlock
 	case len(found) > 0:
 		instead = "the file has " + strings.Join(found, " and ") + ": check which file goes with which flag"
-	case bytes.Contains(text, []byte("-----BEGIN")):
-		return errDamagedBlock
 	case len(bytes.TrimSpace(text)) == 0:
 		instead = "the file is empty"
 	case !utf8.Valid(text):

@@ -105,7 +105,7 @@ func isHeading(f field, name string) bool {
 	return strings.EqualFold(strings.Trim(f.text, "\ufeff\" "), name)
 }
 
-// newScanner finds the encoding of a file, and how its lines end.
+// newScanner finds how the lines of a file end.
 func newScanner(file io.Reader) (*scanner, error) {
 	s := &scanner{text: exchange.Text(file), line: 1}
 	if err := s.fill(); err != nil {
@@ -118,6 +118,10 @@ func newScanner(file io.Reader) (*scanner, error) {
 	s.end = '\n'
 	i := bytes.IndexAny(s.window, "\r\n")
 	s.bareEnd = i >= 0 && s.window[i] == '\n'
+	// Names of columns are matched by their letters alone, so such a header would pass. One zero may be a BIT(1).
+	if first, _, _ := bytes.Cut(bytes.TrimLeft(s.window, "\r\n"), []byte("\n")); bytes.Count(first, []byte{0}) > 1 {
+		return nil, fmt.Errorf("the file has zero bytes, so it %w", errEncoding)
+	}
 	if i >= 0 && bytes.IndexByte(s.window[i:min(i+3, len(s.window))], '\n') < 0 {
 		s.end = '\r'
 	} else if i < 0 && !s.atEOF {

@@ -153,8 +153,8 @@ func TestImportOfSavedFiles(t *testing.T) {
 	s.quiet("import "+s.file(line), "1 messages, 0 of them")
 	s.quiet("import "+s.file(kittest.AsPowerShell(line)), "1 messages, 1 of them")
 	s.quiet("import "+s.file("\ufeff"+line), "1 messages, 1 of them")
-	s.want(exit.Failed, "import "+s.file(line+"\ufeff"+line), "line 2: begins with a byte order mark")
-	s.want(exit.Failed, "import "+s.file(strings.ReplaceAll(line+line, "\n", "\r")), "end in CR alone")
+	s.want(exit.Failed, "import "+s.file(line+"\ufeff"+line), "line 2: is not JSON")
+	s.want(exit.Failed, "import "+s.file(strings.ReplaceAll(line+line, "\n", "\r")), "line 1: is not JSON")
 	s.in = strings.NewReader(kittest.AsPowerShell(line))
 	s.quiet("import -", "1 messages, 1 of them")
 

@@ -187,7 +187,7 @@ func TestByteSize(t *testing.T) {
 			t.Errorf("%s is shown as %s", text, size.String())
 		}
 	}
-	for _, text := range []string{"", "x", "-1", "1XB", "NaN", "Inf", "1e30", "KiB"} {
+	for _, text := range []string{"", "x", "-1", "1XB", "NaN", "Inf", "1e30", "KiB", "1,5GiB", "8EiB"} {
 		var size kit.ByteSize
 		if err := size.Set(text); err == nil {
 			t.Errorf("%q is taken for %d", text, size)

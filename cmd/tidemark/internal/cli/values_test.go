@@ -27,7 +27,7 @@ var spellings = map[string]map[string]string{
 	},
 	"size": {
 		"1GiB": "1GiB", "512Mi": "512MiB", "512mib": "512MiB", "1MB": "1000000", "1 kB": "1000", "2M": "2000000",
-		"4096": "4KiB", "1e3": "1000", "12B": "12", "1iB": "", "1MM": "", "1KMB": "", "-1KiB": "", "NaN": "", "MiB": "",
+		"4096": "4KiB", "1,5G": "", "12B": "12", "1iB": "", "1MM": "", "1KMB": "", "-1KiB": "", "NaN": "", "MiB": "",
 	},
 	"bytes": {
 		"1GiB": "1073741824", "512MB": "512000000", "512Mi": "536870912", "4096": "4096", "010": "10", "0x1B": "27",
@@ -105,7 +105,7 @@ func TestFormsOfTheFile(t *testing.T) {
 		"join: &a [*a]\n":                         "must be text or a list",
 		"<<: &a {<<: *a}\n":                       "contains itself",
 		"store-cash: 1GiB\n":                      "did you mean store-cache?",
-		"\xff\xfea":                               "begins as UTF-16",
+		"\xff\xfea":                               "must have lines such as",
 	} {
 		s.want(exit.Usage, "serve --config "+s.file(file), want)
 	}

@@ -8,9 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
-	"sort"
 
 	"go.yaml.in/yaml/v3"
 
@@ -29,7 +27,7 @@ func Read(path string) (*yaml.Node, error) {
 		return nil, fmt.Errorf("line %d: a second YAML document begins here; remove the line --- before it",
 			documents[1].Line)
 	case err != nil:
-		return nil, explain(err, text)
+		return nil, fmt.Errorf("%w; usual causes are tabs, no-break spaces, wrong indentation and missing quotes", err)
 	case len(documents) == 0:
 		return nil, nil
 	}
@@ -49,36 +47,6 @@ func parse(text []byte) (documents []*yaml.Node, err error) {
 			documents = append(documents, document.Content[0])
 		}
 	}
-}
-
-var (
-	parsersLine = regexp.MustCompile(`line \d+: `)
-	needsQuotes = regexp.MustCompile(`^[^#]*?: +([*@%]|[^"'#]*:(\s|$))`)
-)
-
-// explain gives a syntax error its line, and its cause if that is a common one.
-func explain(cause error, text []byte) error {
-	lines := bytes.SplitAfter(text, []byte("\n"))
-	// The parser often names the line before the enclosing block. The mistake is where the text first fails that way.
-	at := sort.Search(len(lines)-1, func(i int) bool {
-		_, err := parse(bytes.Join(lines[:i+1], nil))
-		return err != nil && err.Error() == cause.Error()
-	})
-	err := fmt.Errorf("line %d: %s", at+1, parsersLine.ReplaceAllString(cause.Error(), ""))
-	for i, line := range lines[:at+1] {
-		switch line = bytes.TrimLeft(line, " "); {
-		case bytes.HasPrefix(line, []byte("\t")):
-			return fmt.Errorf("%w; line %d is indented with a tab, and YAML needs spaces", err, i+1)
-		case bytes.Contains(line, []byte("\u00a0")):
-			return fmt.Errorf("%w; line %d has a no-break space, and YAML needs ordinary ones", err, i+1)
-		case bytes.HasPrefix(line, []byte("```")):
-			return fmt.Errorf("%w; remove the Markdown fence in line %d", err, i+1)
-		}
-	}
-	if needsQuotes.Match(lines[at]) {
-		return fmt.Errorf("%w; the value may need quotes", err)
-	}
-	return err
 }
 
 // Entry is a key of a mapping, with its line and its value. The value is no alias.

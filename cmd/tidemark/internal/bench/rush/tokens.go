@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"tidemark/internal/files/textfile"
 )
 
 // Issuer says how the tokens of the users are made. The zero value is for a cluster without certificates.
@@ -31,7 +33,7 @@ func (i Issuer) signer() (signer, error) {
 	if i.KeyFile == "" {
 		return func(string) (string, error) { return "", nil }, nil
 	}
-	text, err := os.ReadFile(i.KeyFile)
+	text, err := textfile.Read(i.KeyFile)
 	if err != nil {
 		return nil, fmt.Errorf("--signing-key: %w", err)
 	}

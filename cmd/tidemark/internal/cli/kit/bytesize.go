@@ -5,50 +5,30 @@ import (
 	"math"
 	"strconv"
 	"strings"
-	"unicode"
+
+	"github.com/dustin/go-humanize"
 )
 
-// ByteSize is a flag for a number of bytes, such as 4096, 64KiB, 1.5GiB, 512Mi or 512MB.
+// ByteSize is a flag for a number of bytes, such as 4096, 64KiB, 1.5GiB, 512Mi or 512MB. As in Kubernetes, M and MB
+// are powers of 1000, and Mi and MiB powers of 1024.
 type ByteSize uint64
 
 // Set implements pflag.Value.
 func (b *ByteSize) Set(text string) error {
-	text = strings.TrimSpace(text)
-	digits := strings.TrimRightFunc(text, unicode.IsLetter)
-	number, err := strconv.ParseFloat(strings.TrimSpace(digits), 64)
-	unit := byteUnit(text[len(digits):])
-	if err != nil || unit == 0 || number < 0 || number*unit > math.MaxInt64 {
+	size, err := humanize.ParseBytes(strings.TrimSpace(text))
+	// The library drops commas, so 1,5GiB would be 15GiB.
+	if err != nil || size > math.MaxInt64 || strings.Contains(text, ",") {
 		return fmt.Errorf("%q is not a size such as 256MiB, 4GiB or 500MB", text)
 	}
-	*b = ByteSize(number * unit)
+	*b = ByteSize(size)
 	return nil
 }
 
-// byteUnit returns the bytes of a unit in any case, or 0 for an unknown one. As in Kubernetes, M and MB are
-// powers of 1000, and Mi and MiB powers of 1024.
-func byteUnit(name string) float64 {
-	name = strings.TrimSuffix(strings.ToUpper(name), "B")
-	if name == "" {
-		return 1
-	}
-	base := 1000.0
-	if prefix, binary := strings.CutSuffix(name, "I"); binary {
-		name = prefix
-		base = 1024
-	}
-	power := strings.Index("KMGTP", name) + 1
-	if len(name) != 1 || power == 0 {
-		return 0
-	}
-	return math.Pow(base, float64(power))
-}
-
-// String implements pflag.Value.
+// String implements pflag.Value. Unlike the library it never rounds, because settings are written and compared by it.
 func (b *ByteSize) String() string {
-	for _, name := range []string{"TiB", "GiB", "MiB", "KiB"} {
-		unit := uint64(byteUnit(name))
-		if n := uint64(*b); n >= unit && n%unit == 0 {
-			return fmt.Sprintf("%d%s", n/unit, name)
+	for i, name := range []string{"TiB", "GiB", "MiB", "KiB"} {
+		if unit := ByteSize(humanize.TiByte) >> (10 * i); *b >= unit && *b%unit == 0 {
+			return fmt.Sprintf("%d%s", *b/unit, name)
 		}
 	}
 	return strconv.FormatUint(uint64(*b), 10)
