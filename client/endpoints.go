@@ -27,9 +27,8 @@ import (
 )
 
 const (
-	// userAgent has a version, which tells nodes that this client can read positions with a
-	// history.
-	userAgent = "tidemark-go/2 " + wire.MovesItself
+	// userAgent has a version, which tells nodes that this client marks the edits that replace the whole content.
+	userAgent = "tidemark-go/3 " + wire.MovesItself
 	// maxReplyBytes has room for a page of tidemark.MaxPageBytes and its encoding.
 	maxReplyBytes = 4 * tidemark.MaxPageBytes
 	// streamWindow and connectionWindow are how much unread data a node may send: enough for 40

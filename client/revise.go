@@ -5,16 +5,19 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// Content is the new content of a revised message. It replaces the old content as a whole.
+// Content names what an edit changes. The message keeps all else.
 type Content struct {
-	// Type tells readers how to interpret Payload. It is at most 255 bytes of UTF-8.
+	// Type tells readers how to interpret Payload. It is at most 255 bytes of UTF-8. If it is empty, the message
+	// keeps its type: see [ClearType].
 	Type string
-	// Payload is at most 256 KiB of any bytes.
+	// Payload is at most 256 KiB of any bytes. If it is nil, the message keeps its payload. An empty one clears it.
 	Payload []byte
-	// Attributes are at most 4 KiB, all keys and values together.
+	// Attributes are set beside those that the message has: see [RemoveAttributes]. Afterwards all keys and values
+	// together are at most 4 KiB.
 	Attributes map[string]string
 }
 
@@ -55,9 +58,32 @@ func ExpectRevision(number uint64) ReviseOption {
 	return func(r *pb.ReviseRequest) { r.ExpectedRevision = &number }
 }
 
-// Revise replaces the content of the message with the SeqID seq. The message keeps its SeqID,
-// sender, id, times and digest. A revision entry at the end of the timeline, and of the inboxes
-// that are its recipients now, tells readers about the change.
+// RemoveAttributes has an edit remove attributes. A key that the message does not have is no error.
+func RemoveAttributes(keys ...string) ReviseOption {
+	return ofEdit(func(c *pb.RevisedContent) { c.RemoveAttributes = append(c.RemoveAttributes, keys...) })
+}
+
+// ClearType has an edit remove the type of its message, unless the [Content] has a type.
+func ClearType() ReviseOption {
+	return ofEdit(func(c *pb.RevisedContent) { c.Type = new(c.GetType()) })
+}
+
+// ReplaceContent has an edit replace the whole content: the message loses all that the [Content] lacks, except for its
+// thread. It excludes [RemoveAttributes].
+func ReplaceContent() ReviseOption { return ofEdit(func(c *pb.RevisedContent) { c.Replace = true }) }
+
+// ofEdit returns an option that a redaction does not need, because that removes everything.
+func ofEdit(set func(*pb.RevisedContent)) ReviseOption {
+	return func(r *pb.ReviseRequest) {
+		if content := r.GetContent(); content != nil {
+			set(content)
+		}
+	}
+}
+
+// Revise edits the message with the SeqID seq. It changes what the content and the options name, which must be
+// something. The message keeps all else, and its SeqID, sender, id, times and digest. A revision entry at the end of
+// the timeline, and of the inboxes that are its recipients now, tells readers about the change.
 //
 // Revise retries until ctx ends, and never makes the revision twice. If ctx ends first, the error
 // wraps [tidemark.ErrOutcomeUnknown] if the revision may have been made. Every other error is
@@ -67,9 +93,11 @@ func ExpectRevision(number uint64) ReviseOption {
 func (c *Client) Revise(
 	ctx context.Context, timeline tidemark.TimelineID, seq tidemark.SeqID, content Content, opts ...ReviseOption,
 ) (ReviseResult, error) {
-	change := &pb.ReviseRequest_Content{Content: &pb.RevisedContent{
-		Type: content.Type, Payload: content.Payload, Attributes: content.Attributes,
-	}}
+	edit := &pb.RevisedContent{Payload: content.Payload, Attributes: content.Attributes}
+	if content.Type != "" {
+		edit.Type = &content.Type
+	}
+	change := &pb.ReviseRequest_Content{Content: edit}
 	return c.revise(ctx, &pb.ReviseRequest{Timeline: string(timeline), SeqId: uint64(seq), Change: change}, opts)
 }
 
@@ -92,7 +120,7 @@ func (c *Client) revise(ctx context.Context, request *pb.ReviseRequest, opts []R
 		request.MessageId = string(newMessageID(time.Now()))
 	}
 	kind := call{name: "Revise", write: true, repeatable: true}
-	reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.Revise, request)
+	reply, err := ask(wire.ReplaceByHeader(ctx, request), c, kind, pb.TimelineServiceClient.Revise, request)
 	if err != nil {
 		return ReviseResult{}, err
 	}

@@ -14,10 +14,13 @@ func (d Draft) Tagged(tags ...string) (_ Draft, err error) {
 	return d, err
 }
 
-// Tagged is [Draft.Tagged] for an edit. An edit without tags removes those of its message, but a reply stays in its
-// thread.
+// Tagged is [Draft.Tagged] for an edit. The tags take the place of the message's, and without any it loses all. A
+// reply stays in its thread, unless a tag names another.
 func (c Content) Tagged(tags ...string) (_ Content, err error) {
 	c.Attributes, err = tidemark.WithTags(c.Attributes, tags...)
+	if err == nil && len(tags) == 0 {
+		c.Attributes[tidemark.TagsAttribute] = ""
+	}
 	return c, err
 }
 

@@ -17,22 +17,23 @@ type Content struct {
 	Type       string
 	Payload    []byte
 	Attributes map[string]string
-	// Silent adds tidemark.SilentAttribute: the message is unread to nobody, and no preview. An edit keeps it by
-	// itself if the device has the message.
+	// Silent adds tidemark.SilentAttribute: the message is unread to nobody, and no preview. An edit keeps it.
 	Silent bool
-	// Tags are those of docs/reference/tags.md. An edit with nil keeps those of its message, if the device has it. Any
-	// other value replaces them all, but a reply keeps its thread unless they name another.
+	// Tags are those of docs/reference/tags.md. An edit with nil keeps those of its message. Any other value replaces
+	// them all, but a reply keeps its thread unless they name another.
 	Tags []string
 	// TimerSeconds, if not nil, takes the place of the conversation's timer for a new message. With 0 it lasts.
 	TimerSeconds *uint32
-	// Merge has an edit keep what it does not name: the type if Type is empty, the payload if Payload is nil, and all
-	// other attributes. An empty value removes its attribute. The edit fails unless the device has the message.
+	// Merge says that an edit keeps what it does not name, as it does by default. It excludes Replace.
 	Merge bool
+	// Replace has an edit replace the type, the payload and the attributes. The device then need not have the message.
+	// If it does, the edit still keeps the message's silence, and its tags if Tags is nil.
+	Replace bool
 }
 
 func (d *Device) submitContent(op Operation, c Content) (id string, err error) {
 	op.Type, op.Payload, op.Attributes = c.Type, c.Payload, c.Attributes
-	op.TimerSeconds, op.Merge = c.TimerSeconds, c.Merge
+	op.TimerSeconds, op.Merge, op.Replace = c.TimerSeconds, c.Merge, c.Replace
 	if c.Silent {
 		op.Attributes = record.WithSilence(op.Attributes)
 	}
@@ -53,7 +54,9 @@ func (d *Device) Send(timeline string, c Content) (id string, err error) {
 	return d.submitContent(Operation{Kind: Append, Timeline: timeline}, c)
 }
 
-// Edit replaces the content of a message. It is rejected if the message was changed meanwhile.
+// Edit changes what the content names. The message keeps its type if Type is empty, its payload if Payload is nil, and
+// all other attributes. An empty value removes its attribute. Edit fails unless the device has the message, and is
+// rejected if the message was changed meanwhile.
 func (d *Device) Edit(timeline string, seq uint64, c Content) (id string, err error) {
 	return d.submitContent(Operation{Kind: Edit, Timeline: timeline, Target: seq}, c)
 }

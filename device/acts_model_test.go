@@ -128,7 +128,7 @@ func (w *world) checkEffect(m *moment) {
 // checkMerge checks that the only edit of a message keeps what it does not name, if it merges.
 func (w *world) checkMerge(m *moment) {
 	given := m.in.Operation
-	if given == nil || !given.Merge || slices.ContainsFunc(m.before.outbox, func(op Operation) bool {
+	if given == nil || given.Kind != Edit || given.Replace || slices.ContainsFunc(m.before.outbox, func(op Operation) bool {
 		return op.Timeline == given.Timeline && op.Target == given.Target
 	}) {
 		return

@@ -27,7 +27,7 @@ func (w *world) previews(want string) {
 
 func (w *world) merge(id string, target uint64, payload []byte, attributes map[string]string) {
 	w.do(input{Do: "submit", Operation: &Operation{
-		Kind: Edit, ID: id, Timeline: group, Target: target, Payload: payload, Attributes: attributes, Merge: true,
+		Kind: Edit, ID: id, Timeline: group, Target: target, Payload: payload, Attributes: attributes,
 	}})
 }
 

@@ -415,8 +415,8 @@ func (w *world) submit(kind Kind, id, messageID string, target uint64) {
 	if kind != Recall {
 		op.Payload = []byte(fmt.Sprint("own-", w.newID()))
 	}
-	if t := w.ledger.Timelines[id]; kind == Edit && t != nil {
-		op.Merge = w.ids%2 == 0 && len(w.ledger.Get(t, target).GetAttributes()) > 0
+	if t := w.ledger.Timelines[id]; kind == Edit {
+		op.Replace = t == nil || w.ids%2 != 0 || len(w.ledger.Get(t, target).GetAttributes()) == 0
 	}
 	if kind == Append {
 		op.ClientTime = fmt.Sprintf("2026-01-01T00:00:00.%03dZ", w.now%1000)

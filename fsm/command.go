@@ -165,6 +165,8 @@ type Revise struct {
 	Participant bool
 	// AsUser sets Participant if the timeline is a conversation. It needs LevelViews.
 	AsUser bool
+	// Partial, if not nil, has an edit change only what it names. It needs LevelPartialEdits.
+	Partial *PartialEdit
 }
 
 // ReviseResult is the outcome of a Revise.

@@ -477,8 +477,9 @@ func afterAckWrites(c *Acks) int {
 
 // weighRevision adds to the load of a revision.
 func (s scale) weighRevision(load *raftlog.Load, c *Revise) error {
-	load.Weight += mostAdded(&c.Draft)
-	return s.addThread(load, &c.Draft, c.SeqID)
+	d, kept := c.heaviest()
+	load.Weight += kept + mostAdded(&d)
+	return s.addThread(load, &d, c.SeqID)
 }
 
 // weighRevisionInboxes adds the inboxes of a revision that does not go to revisionTargets, and then returns true.

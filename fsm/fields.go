@@ -375,6 +375,7 @@ func (r *Revise) fields(c *coder.Coder) {
 	coder.Flag(c, 4, &r.Redact)
 	coder.Flag(c, 5, &r.Participant)
 	coder.Flag(c, 6, &r.AsUser)
+	r.partialFields(c)
 }
 
 // draftField is field 1, an Append that stands for its draft. It returns the Append.

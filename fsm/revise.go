@@ -56,17 +56,32 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 		return ReviseResult{}, t.revisionConflict(c, head.Number, known.SeqID)
 	}
 	target, err := t.revisable(head, c, &reviser)
-	request := c.Draft // a retry lacks what judgeEdit adds
+	request := c.Draft // a retry lacks what the edit keeps, and what judgeEdit adds
 	if err == nil && !c.Redact {
-		err = t.judgeEdit(&c.Draft, head, &target, &reviser)
+		err = t.completeEdit(c, head, &target, &reviser)
 	}
 	if err == nil && !c.Redact {
-		err = t.saltEdit(&c.Draft, &request, head, &target)
+		err = t.saltEdit(c, &request, head, &target)
 	}
 	if err != nil {
 		return ReviseResult{}, err
 	}
-	return t.execRevise(c, head, &target, tidemark.RevisionRequestHash(c.SeqID, c.Redact, &request), false)
+	return t.execRevise(c, head, &target, c.requestHash(&request), false)
+}
+
+// completeEdit makes the draft of an edit the whole new content of its message, and judges that.
+func (t *transition) completeEdit(
+	c *Revise, head *tidemark.Head, target *tidemark.Message, reviser *tidemark.Participant,
+) error {
+	c.Draft = c.merged(target)
+	if size := c.Draft.Attributes.Size(); size > rule1AttributesBytes {
+		return invalid("attributes", "would have %d bytes with those that the message keeps; limit is %d bytes",
+			size, rule1AttributesBytes)
+	}
+	if t.isSilent(&c.Draft) != t.isSilent(&target.Draft) {
+		return invalid("attributes", "must have %s if the message has it, and only then", tidemark.SilentAttribute)
+	}
+	return t.judgeEdit(&c.Draft, head, target, reviser)
 }
 
 // revisionConflict is conflict for the message id of a revision.
@@ -131,9 +146,6 @@ func (t *transition) revisable(
 		return target, refuse(tidemark.ErrRedacted)
 	case c.Expected != nil && *c.Expected != revision:
 		return target, refuse(&tidemark.RevisionConflictError{Expected: *c.Expected, Revision: revision})
-	case !c.Redact && t.isSilent(&c.Draft) != t.isSilent(&target.Draft):
-		return target, invalid("attributes",
-			"must have %s if the message has it, and only then", tidemark.SilentAttribute)
 	}
 	return target, nil
 }
@@ -213,11 +225,14 @@ func checkRevise(c *Revise, names *nameRules) error {
 	if err := checkDraft(&c.Draft, names, whole); err != nil {
 		return err
 	}
+	content := c.Draft.Type != "" || len(c.Draft.Payload) > 0 || len(c.Draft.Attributes) > 0 || c.Partial != nil
 	switch {
 	case c.SeqID == 0:
 		return invalid("seq_id", "must not be 0")
-	case c.Redact && (c.Draft.Type != "" || len(c.Draft.Payload) > 0 || len(c.Draft.Attributes) > 0):
+	case c.Redact && content:
 		return invalid("redact", "must not be set together with content")
+	case c.Partial != nil:
+		return refuse(c.Partial.Validate(&c.Draft))
 	}
 	return nil
 }

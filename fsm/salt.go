@@ -51,16 +51,16 @@ func (s *Seed) saltOf(head *tidemark.Head) string {
 	return string(text[:])
 }
 
-// findSalt returns the index that the salt has in the attributes, or would get.
-func findSalt(a tidemark.Attributes) (at int, found bool) {
-	return slices.BinarySearchFunc(a, tidemark.SaltAttribute, func(one tidemark.Attribute, key string) int {
+// findAttribute returns the index that a key has in the attributes, or would get.
+func findAttribute(a tidemark.Attributes, key string) (at int, found bool) {
+	return slices.BinarySearchFunc(a, key, func(one tidemark.Attribute, key string) int {
 		return strings.Compare(one.Key, key)
 	})
 }
 
 // withSalt returns a copy of the attributes that has the salt, in place of any other.
 func withSalt(a tidemark.Attributes, salt string) tidemark.Attributes {
-	at, found := findSalt(a)
+	at, found := findAttribute(a, tidemark.SaltAttribute)
 	after := a[at:]
 	if found {
 		after = after[1:]
@@ -70,8 +70,8 @@ func withSalt(a tidemark.Attributes, salt string) tidemark.Attributes {
 
 // lacksSalt reports whether the attributes have no salt, and room for one.
 func lacksSalt(a tidemark.Attributes) bool {
-	_, found := findSalt(a)
-	return !found && a.Size()+len(tidemark.SaltAttribute)+rule22SaltBytes <= rule1AttributesBytes
+	return !hasAttribute(a, tidemark.SaltAttribute) &&
+		a.Size()+len(tidemark.SaltAttribute)+rule22SaltBytes <= rule1AttributesBytes
 }
 
 // takesSalt reports whether the cluster gives attributes a salt. Those that were copied from a stored message get a new
@@ -97,9 +97,19 @@ func (t *transition) saltMessage(d *tidemark.Draft, head *tidemark.Head) error {
 
 // saltEdit gives a salt to an edit that needs one, and to the request that the edit was made of. An edit also needs one
 // if its caller has copied the attributes of an earlier revision: their salt would give that revision's text away.
-func (t *transition) saltEdit(edit, request *tidemark.Draft, head *tidemark.Head, target *tidemark.Message) error {
-	if salts, err := t.salts(edit.Timeline); !salts || t.seed == (Seed{}) {
+//
+// Outside a conversation, only a partial edit of a salted message gets one, for the content that it keeps.
+func (t *transition) saltEdit(c *Revise, request *tidemark.Draft, head *tidemark.Head, target *tidemark.Message) error {
+	edit := &c.Draft
+	salts, err := t.salts(edit.Timeline)
+	if err != nil || t.seed == (Seed{}) {
 		return err
+	}
+	if !salts {
+		if c.Partial != nil && hasAttribute(target.Attributes, tidemark.SaltAttribute) && lacksSalt(edit.Attributes) {
+			edit.Attributes = withSalt(edit.Attributes, t.seed.saltOf(head))
+		}
+		return nil
 	}
 	given := edit.Attributes.Value(tidemark.SaltAttribute)
 	copied := len(given) >= rule22SaltBytes && given == target.Attributes.Value(tidemark.SaltAttribute)
@@ -134,10 +144,15 @@ func (t *transition) isRetry(d *tidemark.Draft, number uint64, known pebblestore
 // isRevisionRetry is isRetry for a revision. The next revision removes the salt of an edit, and so does a trim of its
 // message. The sender and the target are then all that is left to compare.
 func (t *transition) isRevisionRetry(c *Revise, head *tidemark.Head, known pebblestore.DedupeEntry) (bool, error) {
-	if known.Matches(tidemark.RevisionRequestHash(c.SeqID, c.Redact, &c.Draft)) {
+	// The first attempt of a partial edit was a whole one if it came below LevelPartialEdits.
+	matches := func(d *tidemark.Draft) bool {
+		return known.Matches(c.requestHash(d)) || known.Matches(tidemark.RevisionRequestHash(c.SeqID, c.Redact, d))
+	}
+	if matches(&c.Draft) {
 		return true, nil
 	}
-	if salts, err := t.salts(c.Draft.Timeline); !salts || c.Redact {
+	salts, err := t.salts(c.Draft.Timeline)
+	if err != nil || c.Redact || (!salts && c.Partial == nil) {
 		return false, err
 	}
 	entry, err := t.batch.Message(head.Number, known.SeqID)
@@ -149,13 +164,14 @@ func (t *transition) isRevisionRetry(c *Revise, head *tidemark.Head, known pebbl
 		return false, nil
 	}
 	if c.SeqID < head.First {
-		return true, nil
+		return salts, nil
 	}
 	target, err := t.batch.Message(head.Number, c.SeqID)
 	if err != nil || target.Revision == nil || target.Revision.Number != r.Number {
-		return err == nil, err
+		return salts && err == nil, err
 	}
-	return known.Matches(tidemark.RevisionRequestHash(c.SeqID, false, saltedLike(&c.Draft, &target))), nil
+	merged := c.merged(&target) // an import has only the result of an edit
+	return matches(saltedLike(&c.Draft, &target)) || matches(saltedLike(&merged, &target)), nil
 }
 
 // saltedLike returns a draft with the cluster's salt of a message. It returns the draft itself if there is none.

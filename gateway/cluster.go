@@ -16,6 +16,7 @@ import (
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/api/requests"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -105,6 +106,9 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
 	if err := requests.CheckSize(request.(proto.Message)); err != nil {
 		return err
+	}
+	if edit, ok := request.(*pb.ReviseRequest); ok {
+		ctx = wire.ReplaceByHeader(ctx, edit)
 	}
 	if signal, ok := request.(*pb.SignalRequest); ok {
 		if err := c.guard.judgeSignal(ctx, signal); err != nil {

@@ -137,6 +137,11 @@ func (g *guard) judgeOne(ctx context.Context, user string, w *write, refused *re
 	if w.refusal = w.validate(); w.refusal != nil {
 		return nil
 	}
+	if g.backend != nil && w.edit != nil && !w.recall && !isWholeEdit(ctx) {
+		w.refusal = tidemark.Invalid("content",
+			"must be whole, because this gateway has a backend check it: give all of it and set replace")
+		return nil
+	}
 	if refused == nil {
 		if refused = g.backend.judge(ctx, user, w); refused == nil {
 			return nil

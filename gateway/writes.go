@@ -1,14 +1,17 @@
 package gateway
 
 import (
+	"context"
 	"fmt"
 	"math"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
 	"tidemark/internal/api/reasons"
+	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -57,6 +60,12 @@ func appendWrite(m *pb.AppendRequest, timeline, prefix string) *write {
 		Type: m.GetType(), Payload: m.GetPayload(), Attributes: tidemark.AttributesFromMap(m.GetAttributes()),
 		Timer: tidemark.Timer{Given: m.TimerSeconds != nil, Seconds: m.GetTimerSeconds()},
 	}}
+}
+
+// isWholeEdit reports whether the call of ctx goes to the cluster as an edit that replaces the whole content.
+func isWholeEdit(ctx context.Context) bool {
+	headers, _ := metadata.FromOutgoingContext(ctx)
+	return len(headers[wire.EditKey]) > 0
 }
 
 // validate keeps what is beyond the limits away from the backend.

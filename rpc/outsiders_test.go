@@ -28,7 +28,7 @@ const crowd, crowdPosts = 200, 2*tidemark.MaxRecipients/crowd + 1
 const (
 	ownPost   = `{"timeline": "conv/1", "message_id": "new", "sender": "ME"}`
 	ownRecall = `{"timeline": "conv/1", "seq_id": 1, "message_id": "new", "sender": "ME", "redact": true}`
-	ownEdit   = `{"timeline": "conv/1", "seq_id": 1, "message_id": "new", "sender": "ME", "content": {}}`
+	ownEdit   = `{"timeline": "conv/1", "seq_id": 1, "message_id": "new", "sender": "ME", "content": {"type": ""}}`
 )
 
 // many returns n items, in which # stands for their number.

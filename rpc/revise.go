@@ -2,19 +2,40 @@ package rpc
 
 import (
 	"context"
+	"slices"
+	"strings"
+
+	"google.golang.org/grpc/metadata"
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/wire"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
 
 // Revise implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Revise(ctx context.Context, req *tidemarkv1.ReviseRequest) (*tidemarkv1.ReviseResponse, error) {
-	return write(ctx, s, req, parseRevise, (*service.Service).Revise, toReviseResponse, (*leaderConnection).Revise)
+	whole := req.GetContent().GetReplace() || editsWhole(ctx)
+	if whole { // for a leader to which the request is forwarded
+		ctx = wire.WithWholeEdit(ctx)
+		if content := req.GetContent(); content != nil {
+			content.Replace = false
+		}
+	}
+	parse := func(req *tidemarkv1.ReviseRequest) (*fsm.Revise, error) { return parseRevise(req, whole) }
+	return write(ctx, s, req, parse, (*service.Service).Revise, toReviseResponse, (*leaderConnection).Revise)
 }
 
-func parseRevise(req *tidemarkv1.ReviseRequest) (*fsm.Revise, error) {
+// editsWhole reports whether the headers of a call say that its edit has the whole content. A gateway of 0.6 forwards
+// the whole edits of devices without a mark, so the version of its SDK stands for one.
+func editsWhole(ctx context.Context) bool {
+	agent := metadata.ValueFromIncomingContext(ctx, "user-agent")
+	return slices.Contains(metadata.ValueFromIncomingContext(ctx, wire.EditKey), wire.EditWhole) ||
+		(len(agent) > 0 && strings.HasPrefix(agent[0], "tidemark-go/2 "))
+}
+
+func parseRevise(req *tidemarkv1.ReviseRequest, whole bool) (*fsm.Revise, error) {
 	content := req.GetContent()
 	c := &fsm.Revise{
 		Draft: tidemark.Draft{
@@ -34,6 +55,17 @@ func parseRevise(req *tidemarkv1.ReviseRequest) (*fsm.Revise, error) {
 	case *tidemarkv1.ReviseRequest_Content:
 		if content == nil {
 			return c, tidemark.Invalid("content", "must be given")
+		}
+		remove := content.GetRemoveAttributes()
+		if whole && len(remove) > 0 {
+			return c, tidemark.Invalid("remove_attributes",
+				"must not be given in an edit that replaces the whole content: leave the attributes out")
+		}
+		if !whole {
+			c.Partial = &fsm.PartialEdit{
+				KeepType: content.Type == nil, KeepPayload: content.Payload == nil,
+				Remove: slices.Compact(slices.Sorted(slices.Values(remove))),
+			}
 		}
 	case *tidemarkv1.ReviseRequest_Redact:
 		return c, refuseFalse("redact", change.Redact)

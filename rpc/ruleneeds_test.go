@@ -196,7 +196,7 @@ func TestOnlyADenialInAnInboxStopsAnEdit(t *testing.T) {
 		c := startRuleCluster(t)
 		c.fill()
 		const request = `{"timeline": "conv/own/ME", "seq_id": 3, "sender": "ME", `
-		edit := callRule{method: "Revise", request: request + `"message_id": "edit", "content": {}}`}
+		edit := callRule{method: "Revise", request: request + `"message_id": "edit", "content": {"type": ""}}`}
 		recall := callRule{method: "Revise", request: request + `"message_id": "recall", "redact": true}`}
 		if answer := c.ask(c.callerWith(tidemark.Grant{Verbs: tidemark.VerbRevise}), edit); answer.err != nil {
 			t.Error(answer)

@@ -702,7 +702,8 @@ type Append struct {
 	// If present, the append fails unless this is the timeline's last SeqId.
 	ExpectedLastSeqId *uint64 `protobuf:"varint,7,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
 	Payload           []byte  `protobuf:"bytes,8,opt,name=payload,proto3" json:"payload,omitempty"`
-	// Absent, or 1: the inboxes of the timeline's recipient set get references.
+	// Absent, or 1: the inboxes of the timeline's recipient set get references. From level 22 also 0: the set of a
+	// timeline that is no conversation gets none.
 	FanOutRecipients *bool `protobuf:"varint,9,opt,name=fan_out_recipients,json=fanOutRecipients,proto3,oneof" json:"fan_out_recipients,omitempty"`
 	// More inboxes that get references.
 	FanOutInboxes [][]byte `protobuf:"bytes,10,rep,name=fan_out_inboxes,json=fanOutInboxes,proto3" json:"fan_out_inboxes,omitempty"`
@@ -2307,7 +2308,9 @@ type Revise struct {
 	// The sender's user must be a participant whose role allows the revision.
 	Participant bool `protobuf:"varint,5,opt,name=participant,proto3" json:"participant,omitempty"`
 	// In a conversation, the revision is a participant's. It needs feature level 22.
-	AsUser        bool `protobuf:"varint,6,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
+	AsUser bool `protobuf:"varint,6,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
+	// If present, the edit changes only what it names. It needs feature level 22.
+	Partial       *PartialEdit `protobuf:"bytes,7,opt,name=partial,proto3" json:"partial,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2384,6 +2387,75 @@ func (x *Revise) GetAsUser() bool {
 	return false
 }
 
+func (x *Revise) GetPartial() *PartialEdit {
+	if x != nil {
+		return x.Partial
+	}
+	return nil
+}
+
+// PartialEdit says what an edit keeps. The message also keeps the attributes that the draft does not have.
+type PartialEdit struct {
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	KeepType    bool                   `protobuf:"varint,1,opt,name=keep_type,json=keepType,proto3" json:"keep_type,omitempty"`
+	KeepPayload bool                   `protobuf:"varint,2,opt,name=keep_payload,json=keepPayload,proto3" json:"keep_payload,omitempty"`
+	// Keys of attributes, in rising order.
+	Remove        []string `protobuf:"bytes,3,rep,name=remove,proto3" json:"remove,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PartialEdit) Reset() {
+	*x = PartialEdit{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PartialEdit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PartialEdit) ProtoMessage() {}
+
+func (x *PartialEdit) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PartialEdit.ProtoReflect.Descriptor instead.
+func (*PartialEdit) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *PartialEdit) GetKeepType() bool {
+	if x != nil {
+		return x.KeepType
+	}
+	return false
+}
+
+func (x *PartialEdit) GetKeepPayload() bool {
+	if x != nil {
+		return x.KeepPayload
+	}
+	return false
+}
+
+func (x *PartialEdit) GetRemove() []string {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
 // TrimChanges removes the changes of log entries before first_index from the change feed.
 type TrimChanges struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2394,7 +2466,7 @@ type TrimChanges struct {
 
 func (x *TrimChanges) Reset() {
 	*x = TrimChanges{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2406,7 +2478,7 @@ func (x *TrimChanges) String() string {
 func (*TrimChanges) ProtoMessage() {}
 
 func (x *TrimChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2419,7 +2491,7 @@ func (x *TrimChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimChanges.ProtoReflect.Descriptor instead.
 func (*TrimChanges) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *TrimChanges) GetFirstIndex() uint64 {
@@ -2440,7 +2512,7 @@ type NameCluster struct {
 
 func (x *NameCluster) Reset() {
 	*x = NameCluster{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2452,7 +2524,7 @@ func (x *NameCluster) String() string {
 func (*NameCluster) ProtoMessage() {}
 
 func (x *NameCluster) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2465,7 +2537,7 @@ func (x *NameCluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameCluster.ProtoReflect.Descriptor instead.
 func (*NameCluster) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *NameCluster) GetClusterId() []byte {
@@ -2488,7 +2560,7 @@ type DeleteCursors struct {
 
 func (x *DeleteCursors) Reset() {
 	*x = DeleteCursors{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2500,7 +2572,7 @@ func (x *DeleteCursors) String() string {
 func (*DeleteCursors) ProtoMessage() {}
 
 func (x *DeleteCursors) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2513,7 +2585,7 @@ func (x *DeleteCursors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteCursors.ProtoReflect.Descriptor instead.
 func (*DeleteCursors) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DeleteCursors) GetCursors() []*CursorName {
@@ -2541,7 +2613,7 @@ type CursorName struct {
 
 func (x *CursorName) Reset() {
 	*x = CursorName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2553,7 +2625,7 @@ func (x *CursorName) String() string {
 func (*CursorName) ProtoMessage() {}
 
 func (x *CursorName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2566,7 +2638,7 @@ func (x *CursorName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorName.ProtoReflect.Descriptor instead.
 func (*CursorName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CursorName) GetTimeline() []byte {
@@ -2597,7 +2669,7 @@ type Tidy struct {
 
 func (x *Tidy) Reset() {
 	*x = Tidy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2609,7 +2681,7 @@ func (x *Tidy) String() string {
 func (*Tidy) ProtoMessage() {}
 
 func (x *Tidy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2622,7 +2694,7 @@ func (x *Tidy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tidy.ProtoReflect.Descriptor instead.
 func (*Tidy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Tidy) GetTimeline() []byte {
@@ -2667,7 +2739,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2679,7 +2751,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2692,7 +2764,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Settle) GetIndex() uint64 {
@@ -2733,7 +2805,7 @@ type CleanUp struct {
 
 func (x *CleanUp) Reset() {
 	*x = CleanUp{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2745,7 +2817,7 @@ func (x *CleanUp) String() string {
 func (*CleanUp) ProtoMessage() {}
 
 func (x *CleanUp) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2758,7 +2830,7 @@ func (x *CleanUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CleanUp.ProtoReflect.Descriptor instead.
 func (*CleanUp) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CleanUp) GetNumber() uint64 {
@@ -2801,7 +2873,7 @@ type Reference struct {
 
 func (x *Reference) Reset() {
 	*x = Reference{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2813,7 +2885,7 @@ func (x *Reference) String() string {
 func (*Reference) ProtoMessage() {}
 
 func (x *Reference) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2826,7 +2898,7 @@ func (x *Reference) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reference.ProtoReflect.Descriptor instead.
 func (*Reference) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Reference) GetInbox() uint64 {
@@ -2882,7 +2954,7 @@ type ChangeAccess struct {
 
 func (x *ChangeAccess) Reset() {
 	*x = ChangeAccess{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2894,7 +2966,7 @@ func (x *ChangeAccess) String() string {
 func (*ChangeAccess) ProtoMessage() {}
 
 func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2907,7 +2979,7 @@ func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
 func (*ChangeAccess) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ChangeAccess) GetAction() uint32 {
@@ -3056,7 +3128,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3068,7 +3140,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3081,7 +3153,7 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Act.ProtoReflect.Descriptor instead.
 func (*Act) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Act) GetMessageId() []byte {
@@ -3165,7 +3237,7 @@ type Archive struct {
 
 func (x *Archive) Reset() {
 	*x = Archive{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3177,7 +3249,7 @@ func (x *Archive) String() string {
 func (*Archive) ProtoMessage() {}
 
 func (x *Archive) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3190,7 +3262,7 @@ func (x *Archive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Archive.ProtoReflect.Descriptor instead.
 func (*Archive) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Archive) GetObject() []byte {
@@ -3241,7 +3313,7 @@ type Thaw struct {
 
 func (x *Thaw) Reset() {
 	*x = Thaw{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3253,7 +3325,7 @@ func (x *Thaw) String() string {
 func (*Thaw) ProtoMessage() {}
 
 func (x *Thaw) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3266,7 +3338,7 @@ func (x *Thaw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thaw.ProtoReflect.Descriptor instead.
 func (*Thaw) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Thaw) GetObject() []byte {
@@ -3331,7 +3403,7 @@ type TendArchive struct {
 
 func (x *TendArchive) Reset() {
 	*x = TendArchive{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3343,7 +3415,7 @@ func (x *TendArchive) String() string {
 func (*TendArchive) ProtoMessage() {}
 
 func (x *TendArchive) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3356,7 +3428,7 @@ func (x *TendArchive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendArchive.ProtoReflect.Descriptor instead.
 func (*TendArchive) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *TendArchive) GetBegin() bool {
@@ -3490,7 +3562,7 @@ type UpdateDialogs struct {
 
 func (x *UpdateDialogs) Reset() {
 	*x = UpdateDialogs{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3502,7 +3574,7 @@ func (x *UpdateDialogs) String() string {
 func (*UpdateDialogs) ProtoMessage() {}
 
 func (x *UpdateDialogs) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3515,7 +3587,7 @@ func (x *UpdateDialogs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogs.ProtoReflect.Descriptor instead.
 func (*UpdateDialogs) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *UpdateDialogs) GetUser() []byte {
@@ -3570,7 +3642,7 @@ type DialogItem struct {
 
 func (x *DialogItem) Reset() {
 	*x = DialogItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3582,7 +3654,7 @@ func (x *DialogItem) String() string {
 func (*DialogItem) ProtoMessage() {}
 
 func (x *DialogItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3595,7 +3667,7 @@ func (x *DialogItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogItem.ProtoReflect.Descriptor instead.
 func (*DialogItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *DialogItem) GetTimeline() []byte {
@@ -3733,7 +3805,7 @@ type ThreadRoot struct {
 
 func (x *ThreadRoot) Reset() {
 	*x = ThreadRoot{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3745,7 +3817,7 @@ func (x *ThreadRoot) String() string {
 func (*ThreadRoot) ProtoMessage() {}
 
 func (x *ThreadRoot) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3758,7 +3830,7 @@ func (x *ThreadRoot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadRoot.ProtoReflect.Descriptor instead.
 func (*ThreadRoot) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ThreadRoot) GetSeqId() uint64 {
@@ -3778,7 +3850,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3790,7 +3862,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3803,7 +3875,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *TagMark) GetTag() []byte {
@@ -3834,7 +3906,7 @@ type TendDialogs struct {
 
 func (x *TendDialogs) Reset() {
 	*x = TendDialogs{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3846,7 +3918,7 @@ func (x *TendDialogs) String() string {
 func (*TendDialogs) ProtoMessage() {}
 
 func (x *TendDialogs) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3859,7 +3931,7 @@ func (x *TendDialogs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendDialogs.ProtoReflect.Descriptor instead.
 func (*TendDialogs) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *TendDialogs) GetEndMutes() uint64 {
@@ -3899,7 +3971,7 @@ type EraseUser struct {
 
 func (x *EraseUser) Reset() {
 	*x = EraseUser{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3911,7 +3983,7 @@ func (x *EraseUser) String() string {
 func (*EraseUser) ProtoMessage() {}
 
 func (x *EraseUser) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3924,7 +3996,7 @@ func (x *EraseUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseUser.ProtoReflect.Descriptor instead.
 func (*EraseUser) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *EraseUser) GetUser() []byte {
@@ -3986,7 +4058,7 @@ type RecordErasure struct {
 
 func (x *RecordErasure) Reset() {
 	*x = RecordErasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3998,7 +4070,7 @@ func (x *RecordErasure) String() string {
 func (*RecordErasure) ProtoMessage() {}
 
 func (x *RecordErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4011,7 +4083,7 @@ func (x *RecordErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordErasure.ProtoReflect.Descriptor instead.
 func (*RecordErasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RecordErasure) GetUser() []byte {
@@ -4117,7 +4189,7 @@ type CountErased struct {
 
 func (x *CountErased) Reset() {
 	*x = CountErased{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4129,7 +4201,7 @@ func (x *CountErased) String() string {
 func (*CountErased) ProtoMessage() {}
 
 func (x *CountErased) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4142,7 +4214,7 @@ func (x *CountErased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountErased.ProtoReflect.Descriptor instead.
 func (*CountErased) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *CountErased) GetUser() []byte {
@@ -4170,7 +4242,7 @@ type TendUsers struct {
 
 func (x *TendUsers) Reset() {
 	*x = TendUsers{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4182,7 +4254,7 @@ func (x *TendUsers) String() string {
 func (*TendUsers) ProtoMessage() {}
 
 func (x *TendUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4195,7 +4267,7 @@ func (x *TendUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TendUsers.ProtoReflect.Descriptor instead.
 func (*TendUsers) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *TendUsers) GetForgetBefore() uint64 {
@@ -4217,7 +4289,7 @@ type Acks struct {
 
 func (x *Acks) Reset() {
 	*x = Acks{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4229,7 +4301,7 @@ func (x *Acks) String() string {
 func (*Acks) ProtoMessage() {}
 
 func (x *Acks) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4242,7 +4314,7 @@ func (x *Acks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acks.ProtoReflect.Descriptor instead.
 func (*Acks) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Acks) GetAcks() []*Ack {
@@ -4272,7 +4344,7 @@ type Expire struct {
 
 func (x *Expire) Reset() {
 	*x = Expire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4284,7 +4356,7 @@ func (x *Expire) String() string {
 func (*Expire) ProtoMessage() {}
 
 func (x *Expire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4297,7 +4369,7 @@ func (x *Expire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expire.ProtoReflect.Descriptor instead.
 func (*Expire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Expire) GetTimeline() []byte {
@@ -4333,7 +4405,7 @@ type UpdateBlocks struct {
 
 func (x *UpdateBlocks) Reset() {
 	*x = UpdateBlocks{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4345,7 +4417,7 @@ func (x *UpdateBlocks) String() string {
 func (*UpdateBlocks) ProtoMessage() {}
 
 func (x *UpdateBlocks) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4358,7 +4430,7 @@ func (x *UpdateBlocks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocks.ProtoReflect.Descriptor instead.
 func (*UpdateBlocks) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *UpdateBlocks) GetUser() []byte {
@@ -4612,15 +4684,20 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\t_redactedB\r\n" +
 	"\v_supersededB\f\n" +
 	"\n" +
-	"_compacted\"\xe9\x01\n" +
+	"_compacted\"\xa1\x02\n" +
 	"\x06Revise\x12-\n" +
 	"\x05draft\x18\x01 \x01(\v2\x17.tidemark.fsm.v1.AppendR\x05draft\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x120\n" +
 	"\x11expected_revision\x18\x03 \x01(\x04H\x00R\x10expectedRevision\x88\x01\x01\x12\x16\n" +
 	"\x06redact\x18\x04 \x01(\bR\x06redact\x12 \n" +
 	"\vparticipant\x18\x05 \x01(\bR\vparticipant\x12\x17\n" +
-	"\aas_user\x18\x06 \x01(\bR\x06asUserB\x14\n" +
-	"\x12_expected_revision\".\n" +
+	"\aas_user\x18\x06 \x01(\bR\x06asUser\x126\n" +
+	"\apartial\x18\a \x01(\v2\x1c.tidemark.fsm.v1.PartialEditR\apartialB\x14\n" +
+	"\x12_expected_revision\"e\n" +
+	"\vPartialEdit\x12\x1b\n" +
+	"\tkeep_type\x18\x01 \x01(\bR\bkeepType\x12!\n" +
+	"\fkeep_payload\x18\x02 \x01(\bR\vkeepPayload\x12\x16\n" +
+	"\x06remove\x18\x03 \x03(\tR\x06remove\".\n" +
 	"\vTrimChanges\x12\x1f\n" +
 	"\vfirst_index\x18\x01 \x01(\x04R\n" +
 	"firstIndex\",\n" +
@@ -4816,7 +4893,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*Entry)(nil),           // 0: tidemark.fsm.v1.Entry
 	(*Command)(nil),         // 1: tidemark.fsm.v1.Command
@@ -4840,31 +4917,32 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*ImportRevision)(nil),  // 19: tidemark.fsm.v1.ImportRevision
 	(*ImportRevises)(nil),   // 20: tidemark.fsm.v1.ImportRevises
 	(*Revise)(nil),          // 21: tidemark.fsm.v1.Revise
-	(*TrimChanges)(nil),     // 22: tidemark.fsm.v1.TrimChanges
-	(*NameCluster)(nil),     // 23: tidemark.fsm.v1.NameCluster
-	(*DeleteCursors)(nil),   // 24: tidemark.fsm.v1.DeleteCursors
-	(*CursorName)(nil),      // 25: tidemark.fsm.v1.CursorName
-	(*Tidy)(nil),            // 26: tidemark.fsm.v1.Tidy
-	(*Settle)(nil),          // 27: tidemark.fsm.v1.Settle
-	(*CleanUp)(nil),         // 28: tidemark.fsm.v1.CleanUp
-	(*Reference)(nil),       // 29: tidemark.fsm.v1.Reference
-	(*ChangeAccess)(nil),    // 30: tidemark.fsm.v1.ChangeAccess
-	(*Act)(nil),             // 31: tidemark.fsm.v1.Act
-	(*Archive)(nil),         // 32: tidemark.fsm.v1.Archive
-	(*Thaw)(nil),            // 33: tidemark.fsm.v1.Thaw
-	(*TendArchive)(nil),     // 34: tidemark.fsm.v1.TendArchive
-	(*UpdateDialogs)(nil),   // 35: tidemark.fsm.v1.UpdateDialogs
-	(*DialogItem)(nil),      // 36: tidemark.fsm.v1.DialogItem
-	(*ThreadRoot)(nil),      // 37: tidemark.fsm.v1.ThreadRoot
-	(*TagMark)(nil),         // 38: tidemark.fsm.v1.TagMark
-	(*TendDialogs)(nil),     // 39: tidemark.fsm.v1.TendDialogs
-	(*EraseUser)(nil),       // 40: tidemark.fsm.v1.EraseUser
-	(*RecordErasure)(nil),   // 41: tidemark.fsm.v1.RecordErasure
-	(*CountErased)(nil),     // 42: tidemark.fsm.v1.CountErased
-	(*TendUsers)(nil),       // 43: tidemark.fsm.v1.TendUsers
-	(*Acks)(nil),            // 44: tidemark.fsm.v1.Acks
-	(*Expire)(nil),          // 45: tidemark.fsm.v1.Expire
-	(*UpdateBlocks)(nil),    // 46: tidemark.fsm.v1.UpdateBlocks
+	(*PartialEdit)(nil),     // 22: tidemark.fsm.v1.PartialEdit
+	(*TrimChanges)(nil),     // 23: tidemark.fsm.v1.TrimChanges
+	(*NameCluster)(nil),     // 24: tidemark.fsm.v1.NameCluster
+	(*DeleteCursors)(nil),   // 25: tidemark.fsm.v1.DeleteCursors
+	(*CursorName)(nil),      // 26: tidemark.fsm.v1.CursorName
+	(*Tidy)(nil),            // 27: tidemark.fsm.v1.Tidy
+	(*Settle)(nil),          // 28: tidemark.fsm.v1.Settle
+	(*CleanUp)(nil),         // 29: tidemark.fsm.v1.CleanUp
+	(*Reference)(nil),       // 30: tidemark.fsm.v1.Reference
+	(*ChangeAccess)(nil),    // 31: tidemark.fsm.v1.ChangeAccess
+	(*Act)(nil),             // 32: tidemark.fsm.v1.Act
+	(*Archive)(nil),         // 33: tidemark.fsm.v1.Archive
+	(*Thaw)(nil),            // 34: tidemark.fsm.v1.Thaw
+	(*TendArchive)(nil),     // 35: tidemark.fsm.v1.TendArchive
+	(*UpdateDialogs)(nil),   // 36: tidemark.fsm.v1.UpdateDialogs
+	(*DialogItem)(nil),      // 37: tidemark.fsm.v1.DialogItem
+	(*ThreadRoot)(nil),      // 38: tidemark.fsm.v1.ThreadRoot
+	(*TagMark)(nil),         // 39: tidemark.fsm.v1.TagMark
+	(*TendDialogs)(nil),     // 40: tidemark.fsm.v1.TendDialogs
+	(*EraseUser)(nil),       // 41: tidemark.fsm.v1.EraseUser
+	(*RecordErasure)(nil),   // 42: tidemark.fsm.v1.RecordErasure
+	(*CountErased)(nil),     // 43: tidemark.fsm.v1.CountErased
+	(*TendUsers)(nil),       // 44: tidemark.fsm.v1.TendUsers
+	(*Acks)(nil),            // 45: tidemark.fsm.v1.Acks
+	(*Expire)(nil),          // 46: tidemark.fsm.v1.Expire
+	(*UpdateBlocks)(nil),    // 47: tidemark.fsm.v1.UpdateBlocks
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	2,  // 0: tidemark.fsm.v1.Command.append:type_name -> tidemark.fsm.v1.Append
@@ -4879,27 +4957,27 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	16, // 9: tidemark.fsm.v1.Command.set_policy:type_name -> tidemark.fsm.v1.SetPolicy
 	17, // 10: tidemark.fsm.v1.Command.import:type_name -> tidemark.fsm.v1.Import
 	21, // 11: tidemark.fsm.v1.Command.revise:type_name -> tidemark.fsm.v1.Revise
-	22, // 12: tidemark.fsm.v1.Command.trim_changes:type_name -> tidemark.fsm.v1.TrimChanges
-	23, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
-	24, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
-	26, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
-	30, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
-	31, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
-	27, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
+	23, // 12: tidemark.fsm.v1.Command.trim_changes:type_name -> tidemark.fsm.v1.TrimChanges
+	24, // 13: tidemark.fsm.v1.Command.name_cluster:type_name -> tidemark.fsm.v1.NameCluster
+	25, // 14: tidemark.fsm.v1.Command.delete_cursors:type_name -> tidemark.fsm.v1.DeleteCursors
+	27, // 15: tidemark.fsm.v1.Command.tidy:type_name -> tidemark.fsm.v1.Tidy
+	31, // 16: tidemark.fsm.v1.Command.change_access:type_name -> tidemark.fsm.v1.ChangeAccess
+	32, // 17: tidemark.fsm.v1.Command.act:type_name -> tidemark.fsm.v1.Act
+	28, // 18: tidemark.fsm.v1.Command.settle:type_name -> tidemark.fsm.v1.Settle
 	10, // 19: tidemark.fsm.v1.Command.set_participants:type_name -> tidemark.fsm.v1.SetParticipants
-	32, // 20: tidemark.fsm.v1.Command.archive:type_name -> tidemark.fsm.v1.Archive
-	33, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
-	34, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
-	28, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
-	35, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
-	39, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
-	40, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
-	41, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
-	43, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
-	42, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
-	44, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
-	45, // 31: tidemark.fsm.v1.Command.expire:type_name -> tidemark.fsm.v1.Expire
-	46, // 32: tidemark.fsm.v1.Command.update_blocks:type_name -> tidemark.fsm.v1.UpdateBlocks
+	33, // 20: tidemark.fsm.v1.Command.archive:type_name -> tidemark.fsm.v1.Archive
+	34, // 21: tidemark.fsm.v1.Command.thaw:type_name -> tidemark.fsm.v1.Thaw
+	35, // 22: tidemark.fsm.v1.Command.tend_archive:type_name -> tidemark.fsm.v1.TendArchive
+	29, // 23: tidemark.fsm.v1.Command.clean_up:type_name -> tidemark.fsm.v1.CleanUp
+	36, // 24: tidemark.fsm.v1.Command.update_dialogs:type_name -> tidemark.fsm.v1.UpdateDialogs
+	40, // 25: tidemark.fsm.v1.Command.tend_dialogs:type_name -> tidemark.fsm.v1.TendDialogs
+	41, // 26: tidemark.fsm.v1.Command.erase_user:type_name -> tidemark.fsm.v1.EraseUser
+	42, // 27: tidemark.fsm.v1.Command.record_erasure:type_name -> tidemark.fsm.v1.RecordErasure
+	44, // 28: tidemark.fsm.v1.Command.tend_users:type_name -> tidemark.fsm.v1.TendUsers
+	43, // 29: tidemark.fsm.v1.Command.count_erased:type_name -> tidemark.fsm.v1.CountErased
+	45, // 30: tidemark.fsm.v1.Command.acks:type_name -> tidemark.fsm.v1.Acks
+	46, // 31: tidemark.fsm.v1.Command.expire:type_name -> tidemark.fsm.v1.Expire
+	47, // 32: tidemark.fsm.v1.Command.update_blocks:type_name -> tidemark.fsm.v1.UpdateBlocks
 	3,  // 33: tidemark.fsm.v1.Append.attributes:type_name -> tidemark.fsm.v1.Attribute
 	2,  // 34: tidemark.fsm.v1.AppendBatch.items:type_name -> tidemark.fsm.v1.Append
 	6,  // 35: tidemark.fsm.v1.Ack.items:type_name -> tidemark.fsm.v1.AckItem
@@ -4912,19 +4990,20 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	19, // 42: tidemark.fsm.v1.ImportItem.revision:type_name -> tidemark.fsm.v1.ImportRevision
 	20, // 43: tidemark.fsm.v1.ImportItem.revises:type_name -> tidemark.fsm.v1.ImportRevises
 	2,  // 44: tidemark.fsm.v1.Revise.draft:type_name -> tidemark.fsm.v1.Append
-	25, // 45: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
-	29, // 46: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
-	36, // 47: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
-	3,  // 48: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
-	38, // 49: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
-	37, // 50: tidemark.fsm.v1.DialogItem.follow_threads:type_name -> tidemark.fsm.v1.ThreadRoot
-	37, // 51: tidemark.fsm.v1.DialogItem.leave_threads:type_name -> tidemark.fsm.v1.ThreadRoot
-	5,  // 52: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
-	53, // [53:53] is the sub-list for method output_type
-	53, // [53:53] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	22, // 45: tidemark.fsm.v1.Revise.partial:type_name -> tidemark.fsm.v1.PartialEdit
+	26, // 46: tidemark.fsm.v1.DeleteCursors.cursors:type_name -> tidemark.fsm.v1.CursorName
+	30, // 47: tidemark.fsm.v1.CleanUp.references:type_name -> tidemark.fsm.v1.Reference
+	37, // 48: tidemark.fsm.v1.UpdateDialogs.items:type_name -> tidemark.fsm.v1.DialogItem
+	3,  // 49: tidemark.fsm.v1.DialogItem.set:type_name -> tidemark.fsm.v1.Attribute
+	39, // 50: tidemark.fsm.v1.DialogItem.read_tags:type_name -> tidemark.fsm.v1.TagMark
+	38, // 51: tidemark.fsm.v1.DialogItem.follow_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	38, // 52: tidemark.fsm.v1.DialogItem.leave_threads:type_name -> tidemark.fsm.v1.ThreadRoot
+	5,  // 53: tidemark.fsm.v1.Acks.acks:type_name -> tidemark.fsm.v1.Ack
+	54, // [54:54] is the sub-list for method output_type
+	54, // [54:54] is the sub-list for method input_type
+	54, // [54:54] is the sub-list for extension type_name
+	54, // [54:54] is the sub-list for extension extendee
+	0,  // [0:54] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -4978,15 +5057,15 @@ func file_fsm_fsmpb_command_proto_init() {
 	file_fsm_fsmpb_command_proto_msgTypes[19].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[20].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[21].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[24].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[36].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[25].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[37].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   47,
+			NumMessages:   48,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -191,7 +191,7 @@ func submit(c *client, r *request) (any, error) {
 	return c.device.Submit(device.Operation{
 		Kind: d.Kind, ID: d.ID, Timeline: d.Timeline, Target: d.Target, Type: d.Type, Payload: d.Payload,
 		Attributes: d.Attributes, ClientTime: d.ClientTime, ExpectedRevision: d.ExpectedRevision,
-		TimerSeconds: d.TimerSeconds, Merge: d.Merge,
+		TimerSeconds: d.TimerSeconds, Merge: d.Merge, Replace: d.Replace,
 	})
 }
 

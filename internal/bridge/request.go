@@ -63,7 +63,7 @@ type draft struct {
 	Attributes                     map[string]string
 	ExpectedRevision               *uint64
 	TimerSeconds                   *uint32
-	Merge                          bool
+	Merge, Replace                 bool
 }
 
 // signature has the names of arguments, with spaces between them. An optional one ends in a question mark.

@@ -147,7 +147,7 @@ func (t *Thread) revise(ctx context.Context, m *client.Message, redact bool) {
 		result, err = t.door.SDK.Redact(ctx, m.Timeline, m.SeqID, options...)
 	} else {
 		result, err = t.door.SDK.Revise(ctx, m.Timeline, m.SeqID,
-			client.Content{Type: becomes.Type, Payload: becomes.Payload}, options...)
+			client.Content{Type: becomes.Type, Payload: becomes.Payload}, append(options, client.ReplaceContent())...)
 	}
 	if op.Outcome, op.Error = writeOutcome(err); err == nil {
 		asked.Number, asked.SeqID = result.Revision, uint64(result.SeqID)

@@ -93,7 +93,7 @@ func (s scenarioCalls) Revise(
 		return result.SeqID, err
 	}
 	content := client.Content{Payload: d.Payload, Attributes: d.Attributes.Map()}
-	result, err := s.anywhere().Revise(ctx, d.Timeline, target, content, options...)
+	result, err := s.anywhere().Revise(ctx, d.Timeline, target, content, append(options, client.ReplaceContent())...)
 	return result.SeqID, err
 }
 

@@ -153,7 +153,7 @@ func (m *model) revise() {
 	timeline := pick(m, conversations...)
 	r := redaction(timeline, m.seq(timeline), m.newID())
 	if m.IntN(2) == 0 {
-		r.Change = &pb.ReviseRequest_Content{Content: &pb.RevisedContent{Type: "text", Payload: []byte(r.MessageId)}}
+		r.Change = &pb.ReviseRequest_Content{Content: &pb.RevisedContent{Payload: []byte(r.MessageId)}}
 	}
 	if m.IntN(5) == 0 {
 		r.ExpectedRevision = new(m.Uint64N(2))

@@ -19,6 +19,11 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 	if command.SeqID == 0 {
 		return w, tidemark.Invalid("seq_id", "must not be 0")
 	}
+	if command.Partial != nil {
+		if err := command.Partial.Validate(&command.Draft); err != nil {
+			return w, err
+		}
+	}
 	moderated := false
 	err = s.guard.authorize(ctx, func(p *access.Permissions) error {
 		if moderated = command.Redact && p.On(command.Draft.Timeline).Has(tidemark.VerbModerate); moderated {
@@ -33,6 +38,9 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		return w, err
 	}
 	if err := s.levels.needForTags(ctx, &command.Draft); err != nil {
+		return w, err
+	}
+	if err := s.admitPartial(ctx, command); err != nil {
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
@@ -52,6 +60,21 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		}
 		return w, err
 	})
+}
+
+// admitPartial makes an edit whole below fsm.LevelPartialEdits, where some members could not merge it.
+func (s *Service) admitPartial(ctx context.Context, c *fsm.Revise) error {
+	if c.Partial == nil {
+		return nil
+	}
+	if len(c.Partial.Remove) > 0 {
+		return s.levels.need(ctx, fsm.LevelPartialEdits)
+	}
+	merges, err := s.HasLevel(ctx, fsm.LevelPartialEdits)
+	if !merges {
+		c.Partial = nil
+	}
+	return err
 }
 
 // tellsOfMessage reports whether an error of authorizeTarget shows that the message exists: it has listed a timeline in

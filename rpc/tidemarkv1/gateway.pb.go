@@ -455,6 +455,7 @@ type DeviceFrame_Sync struct {
 }
 
 type DeviceFrame_Revise struct {
+	// An edit has the whole content, as with replace: a device merges by itself.
 	Revise *ReviseRequest `protobuf:"bytes,10,opt,name=revise,proto3,oneof"`
 }
 

@@ -821,8 +821,9 @@ type AppendRequest struct {
 	// Which inboxes get a reference to the message, atomically with it. A retry delivers
 	// nothing more, whatever it says and whatever became of the recipient set: the first
 	// append has delivered.
-	// Caution: without this field the message reaches no participant's inbox, and that is no error, unless the
-	// conversation was made with SetParticipantsRequest.messenger or always_fan_out.
+	// Without this field the message goes to the recipient set. A conversation follows its always_fan_out, with or
+	// without this field. Any other set that has not changed since feature level 21 gets only the appends that ask
+	// for it.
 	FanOut *FanOut `protobuf:"bytes,9,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
 	// Moves the read mark of the sender's cursor in this timeline to the message. The
 	// sender must be a valid reader then.
@@ -1147,6 +1148,7 @@ type ReadRequest struct {
 	// Only the messages that a screen draws, without the entries of edits, reactions, recalls and expiries. An edited
 	// message has its newest content, and a recalled one stays without content. An expired one stays only as the root of
 	// a thread. The page may end early: see next_seq_id. Not with without_content.
+	// A backward read implies it, unless it has tags, with_previous_digests or without_content.
 	MessagesOnly bool `protobuf:"varint,19,opt,name=messages_only,json=messagesOnly,proto3" json:"messages_only,omitempty"`
 	// Only the entries of this user, or of one device if it has the form user#device. Empty selects all. The page may end
 	// early: see next_seq_id.
@@ -7285,7 +7287,7 @@ type SetParticipantsRequest struct {
 	Remove []string `protobuf:"bytes,3,rep,name=remove,proto3" json:"remove,omitempty"`
 	// With fan-out, which is the default, the inbox of each of up to 10,000 participants is in the
 	// recipient set. Without it there may be 1,000,000, who read the timeline itself.
-	// Caution: this alone delivers nothing. Set messenger or always_fan_out, so that each append reaches those inboxes.
+	// Turning it on also turns always_fan_out on, unless the request names that.
 	FanOut *bool `protobuf:"varint,4,opt,name=fan_out,json=fanOut,proto3,oneof" json:"fan_out,omitempty"`
 	// Hides the cursors of each participant from the others.
 	PrivateReadMarks *bool `protobuf:"varint,5,opt,name=private_read_marks,json=privateReadMarks,proto3,oneof" json:"private_read_marks,omitempty"`
@@ -7294,8 +7296,8 @@ type SetParticipantsRequest struct {
 	// Appended in the same log entry, for the participants after the change. It has no timeline of its
 	// own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
 	Message *AppendRequest `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
-	// Every append goes to the recipient set, whether or not it asks for that. It needs fan-out, and
-	// feature level 16.
+	// Every append goes to the recipient set, whether or not it asks for that. That is the default. It needs
+	// fan-out, and feature level 16.
 	AlwaysFanOut *bool `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
 	// Lets participants with the role reader give reactions. This and the next need feature level 19.
 	ReadersReact *bool `protobuf:"varint,9,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
@@ -7308,9 +7310,10 @@ type SetParticipantsRequest struct {
 	Direct *bool `protobuf:"varint,12,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
 	// Other participants do not learn that a user has cleared or hidden the conversation.
 	PrivateDeletions *bool `protobuf:"varint,13,opt,name=private_deletions,json=privateDeletions,proto3,oneof" json:"private_deletions,omitempty"`
-	// Turns on what a messenger should have, unless this request sets it otherwise: collapsed_threads, private_deletions,
-	// readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they are set already, it also allows each
-	// user 8 reactions on a message, and sets channel_above to 10,000.
+	// Gives an older conversation the settings that a new one has, unless this request sets them otherwise:
+	// collapsed_threads, private_deletions, readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they
+	// are set already, it also allows each user 8 reactions on a message, and sets channel_above to 10,000. A
+	// conversation that is created without fan-out and without this field has readers_react off.
 	Messenger bool `protobuf:"varint,14,opt,name=messenger,proto3" json:"messenger,omitempty"`
 	// The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
 	// blocked that user, or the caller.
@@ -9260,16 +9263,23 @@ func (*ReviseRequest_Content) isReviseRequest_Change() {}
 
 func (*ReviseRequest_Redact) isReviseRequest_Change() {}
 
-// RevisedContent replaces what a message says, as a whole.
+// RevisedContent names what an edit changes, which must be something. The message keeps all else but its salt.
+// Below feature level 22, each edit replaces the whole content.
 type RevisedContent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 255 bytes.
-	Type string `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
-	// At most 256 KiB.
-	Payload []byte `protobuf:"bytes,2,opt,name=payload,proto3" json:"payload,omitempty"`
-	// At most 4 KiB, all keys and values together.
+	// At most 255 bytes. An empty one clears the type.
+	Type *string `protobuf:"bytes,1,opt,name=type,proto3,oneof" json:"type,omitempty"`
+	// At most 256 KiB. An empty one clears the payload.
+	Payload []byte `protobuf:"bytes,2,opt,name=payload,proto3,oneof" json:"payload,omitempty"`
+	// Attributes with their new values. Afterwards the message has at most 4 KiB, all keys and values together.
+	// An empty tidemark.tags removes the tags.
 	// In a conversation, the cluster adds tidemark.salt if that is missing and has room.
-	Attributes    map[string]string `protobuf:"bytes,3,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Attributes map[string]string `protobuf:"bytes,3,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Keys to remove, none of attributes, and at most 4 KiB together. It needs feature level 22.
+	RemoveAttributes []string `protobuf:"bytes,4,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
+	// The message keeps nothing of its content but its thread. Not with remove_attributes. The metadata
+	// "tidemark-edit: whole" says the same, and nodes of release 0.6 accept it.
+	Replace       bool `protobuf:"varint,5,opt,name=replace,proto3" json:"replace,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9305,8 +9315,8 @@ func (*RevisedContent) Descriptor() ([]byte, []int) {
 }
 
 func (x *RevisedContent) GetType() string {
-	if x != nil {
-		return x.Type
+	if x != nil && x.Type != nil {
+		return *x.Type
 	}
 	return ""
 }
@@ -9323,6 +9333,20 @@ func (x *RevisedContent) GetAttributes() map[string]string {
 		return x.Attributes
 	}
 	return nil
+}
+
+func (x *RevisedContent) GetRemoveAttributes() []string {
+	if x != nil {
+		return x.RemoveAttributes
+	}
+	return nil
+}
+
+func (x *RevisedContent) GetReplace() bool {
+	if x != nil {
+		return x.Replace
+	}
+	return false
 }
 
 type ReviseResponse struct {
@@ -14175,16 +14199,21 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\acontent\x18\x06 \x01(\v2\x1b.tidemark.v1.RevisedContentH\x00R\acontent\x12\x18\n" +
 	"\x06redact\x18\a \x01(\bH\x00R\x06redactB\b\n" +
 	"\x06changeB\x14\n" +
-	"\x12_expected_revision\"\xca\x01\n" +
-	"\x0eRevisedContent\x12\x12\n" +
-	"\x04type\x18\x01 \x01(\tR\x04type\x12\x18\n" +
-	"\apayload\x18\x02 \x01(\fR\apayload\x12K\n" +
+	"\x12_expected_revision\"\xb0\x02\n" +
+	"\x0eRevisedContent\x12\x17\n" +
+	"\x04type\x18\x01 \x01(\tH\x00R\x04type\x88\x01\x01\x12\x1d\n" +
+	"\apayload\x18\x02 \x01(\fH\x01R\apayload\x88\x01\x01\x12K\n" +
 	"\n" +
 	"attributes\x18\x03 \x03(\v2+.tidemark.v1.RevisedContent.AttributesEntryR\n" +
-	"attributes\x1a=\n" +
+	"attributes\x12+\n" +
+	"\x11remove_attributes\x18\x04 \x03(\tR\x10removeAttributes\x12\x18\n" +
+	"\areplace\x18\x05 \x01(\bR\areplace\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xbd\x02\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\a\n" +
+	"\x05_typeB\n" +
+	"\n" +
+	"\b_payload\"\xbd\x02\n" +
 	"\x0eReviseResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x04R\brevision\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12;\n" +
@@ -15171,6 +15200,7 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ReviseRequest_Content)(nil),
 		(*ReviseRequest_Redact)(nil),
 	}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[96].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[97].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[108].OneofWrappers = []any{}

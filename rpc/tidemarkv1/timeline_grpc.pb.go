@@ -76,7 +76,8 @@ const (
 type TimelineServiceClient interface {
 	// Append adds one message. It is exactly-once per (timeline, message_id).
 	Append(ctx context.Context, in *AppendRequest, opts ...grpc.CallOption) (*AppendResponse, error)
-	// Read returns one page of a timeline. With messages_only it has what a screen draws.
+	// Read returns one page of a timeline. A backward read has the messages that a screen draws, and a forward read has
+	// the log.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (*ReadResponse, error)
 	// Tail delivers every message after a start, once and in order, to any number of
 	// subscriptions on one stream. Any node serves it from its own state, as far as it has
@@ -120,7 +121,7 @@ type TimelineServiceClient interface {
 	DeleteCursors(ctx context.Context, in *DeleteCursorsRequest, opts ...grpc.CallOption) (*DeleteCursorsResponse, error)
 	// ListCursors lists the cursors of a timeline or of a reader.
 	ListCursors(ctx context.Context, in *ListCursorsRequest, opts ...grpc.CallOption) (*ListCursorsResponse, error)
-	// SetRecipients changes the inboxes that an append with fan_out.recipients reaches.
+	// SetRecipients changes the inboxes that the appends to a timeline reach.
 	SetRecipients(ctx context.Context, in *SetRecipientsRequest, opts ...grpc.CallOption) (*SetRecipientsResponse, error)
 	// ListRecipients lists them, in byte order.
 	ListRecipients(ctx context.Context, in *ListRecipientsRequest, opts ...grpc.CallOption) (*ListRecipientsResponse, error)
@@ -590,7 +591,8 @@ func (c *timelineServiceClient) ListTimelines(ctx context.Context, in *ListTimel
 type TimelineServiceServer interface {
 	// Append adds one message. It is exactly-once per (timeline, message_id).
 	Append(context.Context, *AppendRequest) (*AppendResponse, error)
-	// Read returns one page of a timeline. With messages_only it has what a screen draws.
+	// Read returns one page of a timeline. A backward read has the messages that a screen draws, and a forward read has
+	// the log.
 	Read(context.Context, *ReadRequest) (*ReadResponse, error)
 	// Tail delivers every message after a start, once and in order, to any number of
 	// subscriptions on one stream. Any node serves it from its own state, as far as it has
@@ -634,7 +636,7 @@ type TimelineServiceServer interface {
 	DeleteCursors(context.Context, *DeleteCursorsRequest) (*DeleteCursorsResponse, error)
 	// ListCursors lists the cursors of a timeline or of a reader.
 	ListCursors(context.Context, *ListCursorsRequest) (*ListCursorsResponse, error)
-	// SetRecipients changes the inboxes that an append with fan_out.recipients reaches.
+	// SetRecipients changes the inboxes that the appends to a timeline reach.
 	SetRecipients(context.Context, *SetRecipientsRequest) (*SetRecipientsResponse, error)
 	// ListRecipients lists them, in byte order.
 	ListRecipients(context.Context, *ListRecipientsRequest) (*ListRecipientsResponse, error)

@@ -12,18 +12,22 @@ import (
 // Conflict is the Reason of an edit whose message no longer has the expected revision.
 const Conflict = "REVISION_CONFLICT"
 
-// Merged returns an edit with Merge as a whole one, and any other operation as it is. It fails unless the device has
-// the content to keep.
+// Merged returns an edit without Replace as a whole one, and any other operation as it is. It fails unless the device
+// has the content to keep.
 func (o *Outbox) Merged(op record.Operation) (record.Operation, error) {
-	if !op.Merge || op.Kind != record.Edit {
+	if op.Replace || op.Kind != record.Edit {
 		return op, nil
+	}
+	if op.Type == "" && op.Payload == nil && len(op.Attributes) == 0 {
+		return op, tidemark.Invalid("content", "names nothing to change: give a type, a payload, attributes or tags")
 	}
 	var m *pb.Message
 	if t := o.ledger.Timelines[op.Timeline]; t != nil {
 		m = Revised(o.ledger.Shown(t, op.Target), o.ops)
 	}
 	if m == nil || m.GetRevises() != nil || m.GetRevision().GetRedacted() {
-		return op, cmp.Or(o.ledger.Failed, tidemark.Invalid("merge", "needs a message that the device has"))
+		return op, cmp.Or(o.ledger.Failed, tidemark.Invalid("target",
+			"must be a message that the device has: load it, or give the whole content and set replace"))
 	}
 	if op.Payload == nil {
 		op.Payload = m.GetPayload()
@@ -35,7 +39,8 @@ func (o *Outbox) Merged(op record.Operation) (record.Operation, error) {
 	}
 	op.Attributes = record.Merged(kept, given, func(key, value string) bool {
 		_, named := given[key]
-		return named && value == "" && key != tidemark.TagsAttribute // keepTags would bring those back
+		// keepTags would bring the tags back, and silence has no value.
+		return named && value == "" && key != tidemark.TagsAttribute && key != tidemark.SilentAttribute
 	})
 	return op, nil
 }

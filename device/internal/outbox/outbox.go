@@ -96,6 +96,8 @@ func (o *Outbox) Validate(op *record.Operation) error {
 			"must be append or leave without a target, or edit or recall with one")
 	case op.Merge && op.Kind != record.Edit:
 		return tidemark.Invalid("merge", "goes with an edit only")
+	case op.Replace && (op.Kind != record.Edit || op.Merge):
+		return tidemark.Invalid("replace", "goes with an edit only, and not with merge")
 	case op.ExpectedRevision != nil && !revises(op):
 		return tidemark.Invalid("expected_revision", "goes with an edit or a recall only")
 	case o.Operation(op.Timeline, op.ID) != nil:

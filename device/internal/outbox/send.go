@@ -148,7 +148,13 @@ func (o *Outbox) requestOf(op *record.Operation) *pb.DeviceFrame {
 		Change: &pb.ReviseRequest_Redact{Redact: true}, ExpectedRevision: op.ExpectedRevision,
 	}
 	if op.Kind == record.Edit {
-		content := &pb.RevisedContent{Type: op.Type, Payload: op.Payload, Attributes: op.Attributes}
+		content := &pb.RevisedContent{Attributes: op.Attributes} // whole: what it lacks is removed
+		if op.Type != "" {
+			content.Type = new(op.Type)
+		}
+		if len(op.Payload) > 0 {
+			content.Payload = op.Payload
+		}
 		request.Change = &pb.ReviseRequest_Content{Content: content}
 	}
 	return &pb.DeviceFrame{Request: &pb.DeviceFrame_Revise{Revise: request}}

@@ -48,8 +48,9 @@ type Operation struct {
 	// TimerSeconds has an append disappear so long after the cluster has taken it, or last if it is 0. If it is nil,
 	// the append gets Timeline.TimerSeconds if that is above 0, and else the timer that the cluster has on its arrival.
 	TimerSeconds *uint32 `json:"timer_seconds,omitempty"`
-	// Merge has an edit keep what it does not name: see Content.Merge. The outbox has the whole content, without it.
-	Merge bool `json:"merge,omitempty"`
+	// Merge and Replace are those of Content. The outbox has the whole content of an edit, and neither of them.
+	Merge   bool `json:"merge,omitempty"`
+	Replace bool `json:"replace,omitempty"`
 
 	State State `json:"state,omitempty"`
 	// SeqID is that of its entry, once it is Sent.

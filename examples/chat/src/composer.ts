@@ -109,7 +109,7 @@ export class Composer {
     if (tags.includes(mentionAll) && !current.mayMentionAll && !edited?.tags.includes(mentionAll)) {
       return this.#set({ ...draft, refusal: "Only moderators can mention @all here." });
     }
-    const rest = edited ? { merge: true } : { type: "text", attributes: about && replyTo(about.line) };
+    const rest = edited ? {} : { type: "text", attributes: about && replyTo(about.line) };
     const content = { ...rest, payload, tags };
     this.#set({ text: "" });
     if (!edited) this.onSend();

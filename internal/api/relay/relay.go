@@ -44,8 +44,12 @@ func Messages(messages []client.Message, previous tidemark.Digest) (*pb.TailMess
 	return page, nil
 }
 
-// Accepted returns the context for the call of a frame, with what the frame accepts.
+// Accepted returns the context for the call of a frame, with what the frame accepts. It marks an edit as whole,
+// because a device has merged it already.
 func Accepted(ctx context.Context, request *pb.DeviceFrame) context.Context {
+	if request.GetRevise().GetContent() != nil {
+		return wire.WithWholeEdit(ctx)
+	}
 	if !request.GetAcceptWithheld() {
 		return ctx
 	}

@@ -213,11 +213,11 @@ const ofRevision: is.Fields<api.Revision> = {
 };
 
 export const redaction = is.shape<api.Revision>("a redaction", ofRevision, ["timeline", "seqId"]);
-export const edit = is.shape<Parameters<Client["edit"]>[0]>("an edit", { ...ofRevision, ...ofContent }, [
-  "timeline",
-  "seqId",
-  "payload",
-]);
+export const edit = is.shape<Parameters<Client["edit"]>[0]>(
+  "an edit",
+  { ...ofRevision, ...ofContent, removeAttributes: names, replace: is.flag },
+  ["timeline", "seqId"],
+);
 
 export const reaction = is.shape<api.Reaction>(
   "a reaction",

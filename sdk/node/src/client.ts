@@ -2,7 +2,7 @@ import { types } from "node:util";
 import { type Appended, type Draft, encode, toRequest } from "./append.js";
 import * as shapes from "./arguments.js";
 import * as is from "./checks.js";
-import { joinOf, reactionOf, revisionOf } from "./convert.js";
+import { contentOf, type Edit, joinOf, reactionOf, revisionOf } from "./convert.js";
 import { eraseUser } from "./erase.js";
 import { expiryChange } from "./expiry.js";
 import { invalid } from "./failure.js";
@@ -44,10 +44,10 @@ import { Pending, Pipeline } from "./pipeline.js";
 import { readPage, readPages } from "./read.js";
 import { type Consistency, Session } from "./session.js";
 import { ackItemOf, positionsOf, syncAll } from "./sync.js";
-import { attributesOf, type Summarized, type Tagged } from "./tags.js";
+import type { Summarized } from "./tags.js";
 import { trim } from "./trim.js";
 import { call } from "./unary.js";
-import { type Count, type Loose, positive, toCount, toPayload } from "./values.js";
+import { type Count, type Loose, positive, toCount } from "./values.js";
 
 /** A client of one cluster. Share it within a process. An idle one does not keep the process running. */
 export class Client {
@@ -269,14 +269,16 @@ export class Client {
     yield* changes(this.#nodes, request, signal);
   }
 
-  /** Replaces the type, payload, attributes and tags of a message. */
+  /**
+   * Changes what it names, or with `replace` the whole content. An empty payload, type or array of tags clears that
+   * part. Other attributes than the named ones stay.
+   */
   async edit(
-    edit: Loose<Revision> & Pick<Draft, "payload" | "type" | "attributes"> & Tagged,
+    edit: Loose<Revision & Edit>,
     options?: CallOptions,
   ): Promise<pb.ReviseResponse> {
     shapes.edit("", edit);
-    const content = { type: edit.type, payload: toPayload(edit.payload), attributes: attributesOf(edit) };
-    return this.#write("revise", { ...revisionOf(edit), content }, options);
+    return this.#write("revise", { ...revisionOf(edit), content: contentOf(edit) }, options);
   }
 
   /** Removes the content of a message for good. */

@@ -1,13 +1,14 @@
 // Turns the arguments of Client's writes into requests.
 
-import { encode, toRequest } from "./append.js";
+import { type Draft, encode, toRequest } from "./append.js";
 import * as shapes from "./arguments.js";
 import { invalid } from "./failure.js";
 import { newMessageId } from "./ids.js";
 import type { Request } from "./methods.js";
 import type { Join, Reaction, Revision } from "./options.js";
 import * as pb from "./pb.js";
-import { type Loose, toCount } from "./values.js";
+import { attributesOf, type Tagged, tagsKey } from "./tags.js";
+import { type Loose, toCount, toPayload } from "./values.js";
 
 const roles = new Map([
   [undefined, pb.ParticipantRole.PARTICIPANT_ROLE_UNSPECIFIED],
@@ -15,6 +16,25 @@ const roles = new Map([
   ["writer", pb.ParticipantRole.PARTICIPANT_ROLE_WRITER],
   ["moderator", pb.ParticipantRole.PARTICIPANT_ROLE_MODERATOR],
 ]);
+
+/** Names what an edit changes. */
+export interface Edit extends Partial<Pick<Draft, "payload" | "type" | "attributes">>, Tagged {
+  removeAttributes?: readonly string[];
+  /** The message loses all that the edit does not give, except for its thread. */
+  replace?: boolean;
+}
+
+export function contentOf(edit: Loose<Edit>): pb.RevisedContent {
+  const { type, payload, tags, removeAttributes, replace } = edit;
+  return {
+    type: type ?? undefined,
+    payload: payload === undefined || payload === null ? undefined : toPayload(payload),
+    // An empty attribute removes the tags.
+    attributes: { ...(tags && { [tagsKey]: "" }), ...attributesOf(edit) },
+    removeAttributes: [...(removeAttributes ?? [])],
+    replace: replace ?? false,
+  };
+}
 
 export function revisionOf(revision: Loose<Revision>): Request<"revise"> {
   const { timeline, seqId, sender, messageId, expectedRevision } = revision;

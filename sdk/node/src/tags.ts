@@ -5,7 +5,7 @@ import type * as pb from "./generated/timeline.js";
 
 type Attributes = Readonly<Record<string, string>>;
 
-const tagsKey = "tidemark.tags";
+export const tagsKey = "tidemark.tags";
 
 /** What may have tags. */
 export interface Tagged {

@@ -61,7 +61,10 @@ export class Device {
     return this.submit({ ...content, kind: "append", timeline });
   }
 
-  /** Replaces the content of a message, or with `merge` a part. It is rejected if that was changed meanwhile. */
+  /**
+   * Changes what the content names. The message keeps its type, its payload and all other attributes. An empty value
+   * removes its attribute. It fails unless the device has the message, and is rejected if that was changed meanwhile.
+   */
   async edit(timeline: string, seq: number, content: Content): Promise<string> {
     checkContent(content);
     return this.submit({ ...content, kind: "edit", timeline, target: seq });
@@ -109,12 +112,15 @@ export class Device {
     checkSubmission(given);
     const id = given.id || randomId();
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
-    const payload = given.merge && (given.payload ?? null) === null ? undefined : toBase64(given.payload ?? "");
+    const replace = given.replace || (given.kind === "edit" && given.merge === false);
+    const merge = given.merge || (given.kind === "edit" && !replace); // an older tab merges only on request
+    const payload = merge && (given.payload ?? null) === null ? undefined : toBase64(given.payload ?? "");
     const attributes = attributesOf(given);
     if (given.kind === "append" && !(silentAttribute in attributes)) this.#typing.reset(given.timeline);
     const plain = typeof given.timerSeconds === "number" ? "submitTimed" : "submit";
-    const command = given.merge ? "submitMerging" : plain;
-    await this.#engine.run(command, { ...given, id, payload, attributes, clientTime: given.clientTime || now });
+    const command = merge ? "submitMerging" : plain;
+    const clientTime = given.clientTime || now;
+    await this.#engine.run(command, { ...given, id, payload, attributes, merge, replace, clientTime });
     return id;
   }
 

@@ -42,20 +42,22 @@ export interface Content {
   /** Bytes, or a text that is sent as UTF-8. `bytesOf` and `textOf` get it back from a message or an operation. */
   payload?: string | Uint8Array;
   attributes?: Record<string, string>;
-  /** The message is unread to nobody, and no preview. An edit keeps that by itself if the device has the message. */
+  /** The message is unread to nobody, and no preview. An edit keeps that. */
   silent?: boolean;
   /**
-   * See docs/reference/tags.md. An edit without this keeps those of its message, if the device has it. An array
-   * replaces all, but a reply stays in its thread.
+   * See docs/reference/tags.md. An edit without this keeps those of its message. An array replaces all, but a reply
+   * stays in its thread.
    */
   tags?: string[];
   /** Takes the place of the conversation's timer for a new message. With 0 it lasts. */
   timerSeconds?: number;
-  /**
-   * An edit keeps what it does not name: the type, the payload and all other attributes. An empty value removes its
-   * attribute. The edit fails unless the device has the message.
-   */
+  /** An edit keeps what it does not name, as it does by default. False means `replace`. */
   merge?: boolean;
+  /**
+   * An edit replaces the type, the payload and the attributes. The device then need not have the message. If it does,
+   * the edit still keeps the message's silence, and its tags unless it has `tags`.
+   */
+  replace?: boolean;
 }
 
 /** Submission is an operation as the app gives it. */

@@ -344,7 +344,7 @@ export class Replica {
   async submit(
     now: number, draft: Draft | ConditionalDraft | TimedDraft | MergingDraft, { salted = false } = {},
   ): Promise<Output> {
-    if ("merge" in draft && draft.merge && draft.kind === "edit") {
+    if (draft.kind === "edit" && !("replace" in draft && draft.replace)) {
       draft = merged(draft, await this.#guarded(() => this.#parts.outbox.latest(draft)));
     }
     checkDraft(draft);

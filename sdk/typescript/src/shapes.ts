@@ -29,6 +29,7 @@ const content: Shape<Content> = {
   attributes: ["a plain object of strings", (value) => isA("Object", value) && Object.values(value!).every(isText)],
   silent: flag,
   merge: flag,
+  replace: flag,
   timerSeconds: amount,
   tags: ["an array of strings", (value) => Array.isArray(value) && value.every(isText)],
 };

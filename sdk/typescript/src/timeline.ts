@@ -222,8 +222,8 @@ export type ConditionalDraft = Draft & Pick<Operation, "expectedRevision">;
 /** TimedDraft is one that may also have a timer of its own. */
 export type TimedDraft = ConditionalDraft & Pick<Operation, "timerSeconds">;
 
-/** MergingDraft is one that may also be an edit which keeps what it does not name. */
-export type MergingDraft = TimedDraft & { merge?: boolean };
+/** MergingDraft is one that may also say whether an edit keeps what it does not name. */
+export type MergingDraft = TimedDraft & { merge?: boolean; replace?: boolean };
 
 /** Event is something that the app is told, after it was stored. */
 export type Event =

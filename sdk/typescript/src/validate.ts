@@ -75,6 +75,7 @@ export function checkDraft(draft: MergingDraft): void {
   checkSeq("timerSeconds", timer);
   check(timer <= maxSeconds, "timerSeconds", "must be at most " + maxSeconds);
   check(!draft.merge || kind === "edit", "merge", "goes with an edit only");
+  check(!draft.replace || (kind === "edit" && !draft.merge), "replace", "goes with an edit only, and not with merge");
   if (expectedRevision === undefined) return;
   check(revises, "expectedRevision", "goes with an edit or a recall only");
   checkSeq("expectedRevision", expectedRevision);

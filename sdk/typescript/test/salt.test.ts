@@ -21,7 +21,7 @@ async function setUp(t: TestContext, store: Store = new Memory()) {
 test("appends and edits have salts of their own", async (t) => {
   const { device, stage } = await setUp(t);
   await device.send("a", { payload: "4711", attributes: { reply_to: "7" } });
-  await device.edit("b", 1, { payload: "4712" });
+  await device.edit("b", 1, { payload: "4712", replace: true });
   const appended = (await stage.take("append")).append!.attributes!;
   const edited = (await stage.take("revise")).revise!.content!.attributes!;
   assert.deepEqual(Object.keys(appended).sort(), ["reply_to", key]);
@@ -102,7 +102,7 @@ test("an edit that merges keeps all but the salt, and shows before it is sent", 
   stage.say({ messages: { messages: [{ ...m, digest: await chainDigest(await initialDigest("a"), m) }] } });
   await events.find((e) => e.kind === "arrived");
 
-  await device.edit("a", 1, { attributes: { alt: "" }, merge: true });
+  await device.edit("a", 1, { attributes: { alt: "" } });
   const { type, payload, attributes } = (await stage.take("revise")).revise!.content!;
   assert.deepEqual([type, payload, Object.keys(attributes!)], ["image", m.payload, ["file", key]]);
   assert.notEqual(attributes![key], m.attributes![key]);
@@ -111,6 +111,9 @@ test("an edit that merges keeps all but the salt, and shows before it is sent", 
   for (const shown of [window.messages[0], row!.pendingNewest]) assert.deepEqual(shown!.attributes, { file: "cat" });
   assert.equal(row!.newest!.attributes!.alt, "a cat");
 
-  await assert.rejects(device.edit("a", 2, { merge: true }), /merge needs a message/);
+  await assert.rejects(device.edit("a", 2, { payload: "x" }), /target must be a message that the device has/);
+  await assert.rejects(device.edit("a", 1, {}), /content names nothing/);
+  await assert.rejects(device.send("a", { replace: true }), /replace goes with an edit only/);
+  await device.edit("a", 2, { payload: "x", replace: true });
   await assert.rejects(device.send("a", { merge: true }), /merge goes with an edit only/);
 });

@@ -75,7 +75,9 @@ func TestSettingsOfLargeConversations(t *testing.T) {
 	s.quiet("participants conv/1 --add ann --messenger -o jsonl",
 		`"quiet_reactions":true,"channel_above":10000,"reaction_limits":{"per_user":8}`)
 	s.matches("participants conv/1 --reaction-key up --reaction-key down --reactions-per-user 1 --channel-above 5", ` 5 1 up down$`)
-	s.quiet("participants conv/1 --quiet-reactions=false --reactions-per-user 0 --channel-above 0 -o jsonl",
+	s.matches("participants conv/1 --reactions-per-user 2", ` 5 2 up down$`)
+	s.matches("participants conv/1 --reaction-key up", ` 5 2 up$`)
+	s.quiet("participants conv/1 --quiet-reactions=false --reaction-key= --reactions-per-user 0 --channel-above 0 -o jsonl",
 		`"quiet_reactions":false,"channel_above":0}`)
 	s.want(2, "participants conv/1 --reactions-per-user 33", "limit is 32")
 }

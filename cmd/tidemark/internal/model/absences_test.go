@@ -97,7 +97,7 @@ func (s *site) reviseAsBot(w *world, r *room, seq seqID, text string) {
 	if by := client.RevisedBy("bot"); text == "" {
 		must(s.admin.Redact(w.ctx, r.id, seq, by))
 	} else {
-		must(s.admin.Revise(w.ctx, r.id, seq, client.Content{Payload: []byte(text)}, by))
+		must(s.admin.Revise(w.ctx, r.id, seq, client.Content{Payload: []byte(text)}, by, client.ReplaceContent()))
 	}
 	s.revise(r, seq, text)
 	w.learn()

@@ -140,21 +140,22 @@ func reviseMessage(w *world, text string) bool {
 	if text != "" {
 		op.Kind = device.Edit
 		op.Payload = []byte(text)
-		if target.silent {
-			op.Attributes = client.Draft{}.Silently().Attributes
-		}
-		if tags = target.tags; !w.chance(4) {
+		if tags = target.tags; !w.chance(4) { // the edit keeps the silence, and tags that it does not name
 			tags = someTags(w, r, pick(w, []seqID{0, 0, seq - 1})) // few of them try to move the message
+			op.Attributes = must(client.Content{}.Tagged(tags...)).Attributes
 		}
-		op.Attributes = must(tidemark.WithTags(op.Attributes, tags...))
 		refusal = cmp.Or(refusal, r.refusalOfEdit(u, seq, tags), s.refusalOfBlock(r, u))
 	}
 	var err error
 	if p := w.somePhone(s, u); p != nil && p.online && target.reaction.Target == 0 && !target.expired {
 		w.log(s, "%s revises %d of %s to %q %s", p, seq, r.id, text, tags)
 		p.open(w, r) // a user revises what is on the screen
-		if text != "" && len(tags) == 0 {
-			op.Attributes[tidemark.TagsAttribute] = "" // otherwise the phone keeps them
+		if text != "" && (refusal != nil || seq < r.visible(r.members[u])) { // the phone may lack the content
+			whole := client.Draft{Attributes: must(client.Content{}.Tagged(tags...)).Attributes}
+			if target.silent {
+				whole = whole.Silently()
+			}
+			op.Replace, op.Attributes = true, whole.Attributes
 		}
 		if err = p.submit(op); err == nil && text == "" {
 			p.recalls[target.id] = true

@@ -136,7 +136,7 @@ func repeatRevision(ctx context.Context, c *client.Client, key within, r *exchan
 		maps.Equal(held.Attributes, content.Attributes) {
 		return nil
 	}
-	_, err = c.Revise(ctx, key.timeline, held.SeqID, content, client.RevisedBy(r.Sender))
+	_, err = c.Revise(ctx, key.timeline, held.SeqID, content, client.RevisedBy(r.Sender), client.ReplaceContent())
 	if errors.Is(err, tidemark.ErrRedacted) {
 		return nil
 	}

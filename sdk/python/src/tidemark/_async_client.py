@@ -21,7 +21,7 @@ from ._pipeline import Pending, Pipeline
 from ._session import Consistency
 from ._stream import AsyncStream
 from ._sync import Have, sync_all, sync_request
-from ._tags import tagged
+from ._tags import retagged
 from ._trim import trim
 from .v1 import timeline_pb2 as pb
 
@@ -280,18 +280,29 @@ class AsyncClient(Dialogs):
         self,
         timeline: str,
         seq_id: int,
-        payload: bytes | str,
+        payload: bytes | str | None = None,
         *,
-        type: str = "",
+        type: str | None = None,
         attributes: Mapping[str, str] | None = None,
         tags: Iterable[str] | None = None,
+        remove_attributes: Iterable[str] = (),
+        replace: bool = False,
         sender: str = "",
         message_id: str | None = None,
         expected_revision: int | None = None,
         **options: Unpack[CallOptions],
     ) -> pb.ReviseResponse:
-        """Replaces the type, payload, attributes and tags of a message. `message_id` is that of the revision."""
-        content = pb.RevisedContent(type=type, payload=to_bytes(payload), attributes=tagged(attributes, tags))
+        """Changes what it names, or with `replace` the whole content. `message_id` is that of the revision.
+
+        An empty payload, type or list of tags clears that part. Other attributes than the named ones stay.
+        """
+        content = pb.RevisedContent(
+            type=type,
+            payload=None if payload is None else to_bytes(payload),
+            attributes=retagged(attributes, tags),
+            remove_attributes=remove_attributes,
+            replace=replace,
+        )
         request = pb.ReviseRequest(
             timeline=timeline, seq_id=seq_id, sender=sender, content=content, expected_revision=expected_revision
         )

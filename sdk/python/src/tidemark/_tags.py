@@ -27,6 +27,11 @@ def tagged(attributes: Mapping[str, str] | None, tags: Iterable[str] | None) -> 
     return result
 
 
+def retagged(attributes: Mapping[str, str] | None, tags: Iterable[str] | None) -> Mapping[str, str] | None:
+    """Is `tagged` for an edit, in which an empty attribute removes the tags."""
+    return attributes if tags is None else {_TAGS: "", **(tagged(attributes, tags) or {})}
+
+
 @checked
 def tags_of(message: pb.Message) -> list[str]:
     """Returns the tags of a message, in the sender's order."""

@@ -43,17 +43,62 @@ func (f *reviseFlags) options(cmd *cobra.Command) ([]client.ReviseOption, error)
 	return options, nil
 }
 
+// editFlags name what an edit changes.
+type editFlags struct {
+	messageType string
+	attributes  attributeFlags
+	remove      []string
+	replace     bool
+}
+
+func (f *editFlags) register(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.messageType, "type", "", "new type of the payload, such as text or image/png")
+	f.attributes.register(cmd,
+		"`tag` in place of the message's tags; a reply keeps its thread unless a tag names another")
+	flags.StringArrayVar(&f.remove, "remove-attribute", nil,
+		"`key` of an attribute to remove, such as "+tidemark.TagsAttribute+"; may be repeated")
+	flags.BoolVar(&f.replace, "replace", false, "remove all content that the command does not name")
+	cmd.MarkFlagsMutuallyExclusive("replace", "remove-attribute")
+}
+
+// content returns the content of the edit. args has the argument PAYLOAD, if that is given.
+func (f *editFlags) content(a *kit.App, args []string) (c client.Content, err error) {
+	c.Type = f.messageType
+	if c.Attributes, err = f.attributes.value(); err != nil {
+		return c, err
+	}
+	if len(args) == 0 && a.Interactive {
+		return c, nil
+	}
+	if c.Payload, err = payloadOf(a, args); len(args) == 0 && len(c.Payload) == 0 {
+		c.Payload = nil
+	}
+	return c, err
+}
+
+func (f *editFlags) options(cmd *cobra.Command) []client.ReviseOption {
+	options := []client.ReviseOption{client.RemoveAttributes(f.remove...)}
+	if cmd.Flags().Changed("type") && f.messageType == "" {
+		options = append(options, client.ClearType())
+	}
+	if f.replace {
+		options = append(options, client.ReplaceContent())
+	}
+	return options
+}
+
 func reviseCommand(a *kit.App) *cobra.Command {
 	var flags reviseFlags
-	var content client.Content
-	var attributes attributeFlags
+	var edit editFlags
 	cmd := &cobra.Command{
 		Use:        "revise TIMELINE SEQ-ID [PAYLOAD]",
 		SuggestFor: []string{"edit"},
 		Short:      "Edit a message",
-		Long: `Replace the type, payload and attributes of a message. The message keeps its SeqId. Without PAYLOAD,
-or with "-", the payload is standard input. Readers learn of the edit from a new entry at the end of
-the timeline, and of each inbox that the message was delivered to.`,
+		Long: `Change the payload, the type or attributes of a message. The message keeps all that the command does
+not name, and its SeqId. With "-", the payload is standard input. Without PAYLOAD, it is what a pipe
+or a file gives, if that is not empty. Readers learn of the edit from a new entry at the end of the
+timeline, and of each inbox that the message was delivered to.`,
 		Example: `  tidemark revise conv/42 7 "hello, world" --sender alice --expected-revision 0`,
 		Args:    cobra.RangeArgs(2, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -65,12 +110,11 @@ the timeline, and of each inbox that the message was delivered to.`,
 			if err != nil {
 				return err
 			}
-			if content.Attributes, err = attributes.value(); err != nil {
+			content, err := edit.content(a, args[2:])
+			if err != nil {
 				return err
 			}
-			if content.Payload, err = payloadOf(a, args[2:]); err != nil {
-				return err
-			}
+			options = append(options, edit.options(cmd)...)
 			return reviseMessage(a, cmd, tidemark.TimelineID(args[0]),
 				func(ctx context.Context, c *client.Client) (client.ReviseResult, error) {
 					return c.Revise(ctx, tidemark.TimelineID(args[0]), seq, content, options...)
@@ -78,9 +122,7 @@ the timeline, and of each inbox that the message was delivered to.`,
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&content.Type, "type", "text", "type of the payload, such as text or image/png")
-	attributes.register(cmd,
-		"`tag` that the message has afterwards; it loses all others, but keeps its thread unless a tag names another")
+	edit.register(cmd)
 	return withSeqFlag(cmd)
 }
 

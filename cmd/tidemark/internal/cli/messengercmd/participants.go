@@ -81,9 +81,9 @@ A new conversation has the settings that --messenger lists. With --fan-out=false
 	flags.BoolVar(&f.quietReactions, "quiet-reactions", false,
 		"deliver a reaction only to its sender and to the author of its message; =false ends this")
 	flags.StringArrayVar(&f.reactionKeys, "reaction-key", nil,
-		"allow only reactions with this `key`; may be repeated. It replaces both limits of reactions")
+		"allow only reactions with this `key`; may be repeated. An empty one allows all keys")
 	flags.Uint32Var(&f.reactionsPerUser, "reactions-per-user", 0,
-		"how many reactions a user may have on one message; 0 for any. It replaces both limits of reactions")
+		"how many reactions a user may have on one message; 0 for any")
 	flags.Uint64Var(&f.channelAbove, "channel-above", 0,
 		"turn fan-out off when a join brings more participants than this; 0 for never")
 	flags.BoolVar(&f.messenger, "messenger", false,
@@ -136,7 +136,11 @@ func runParticipants(a *kit.App, cmd *cobra.Command, f *participantFlags, args [
 		}
 		options = append(options, client.Announce(notice.Silently()))
 	}
-	return setParticipants(cmd.Context(), a, tidemark.TimelineID(args[0]), change, options)
+	id := tidemark.TimelineID(args[0])
+	if err := keepOtherLimit(cmd, a, id, change.ReactionLimits); err != nil {
+		return err
+	}
+	return setParticipants(cmd.Context(), a, id, change, options)
 }
 
 // change returns what the flags ask for. given reports whether a flag was given.
@@ -177,7 +181,7 @@ func (f *participantFlags) change(given func(string) bool) (change tidemark.Part
 	change.PrivateDeletions = setting("private-deletions", f.privateDeletions)
 	change.QuietReactions = setting("quiet-reactions", f.quietReactions)
 	if given("reaction-key") || given("reactions-per-user") {
-		limits, err := tidemark.NewReactionLimits(f.reactionsPerUser, f.reactionKeys...)
+		limits, err := tidemark.NewReactionLimits(f.reactionsPerUser, f.allowedKeys()...)
 		if err != nil {
 			return change, err
 		}

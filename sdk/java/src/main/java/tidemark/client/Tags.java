@@ -45,9 +45,9 @@ public final class Tags {
     return request.toBuilder().removeAttributes(ATTRIBUTE).putAllAttributes(attributes(tags)).build();
   }
 
-  /** Returns the content of an edit with exactly these tags. An edit without tags removes those of its message. */
+  /** Returns the content of an edit that gives its message exactly these tags. With none, the message loses all. */
   public static RevisedContent tagged(RevisedContent content, Collection<String> tags) {
-    return content.toBuilder().removeAttributes(ATTRIBUTE).putAllAttributes(attributes(tags)).build();
+    return content.toBuilder().putAttributes(ATTRIBUTE, "").putAllAttributes(attributes(tags)).build();
   }
 
   /** Returns the append that gives a reaction to a message. The sender's user counts once for each key. */

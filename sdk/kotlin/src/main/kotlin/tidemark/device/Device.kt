@@ -128,7 +128,7 @@ class Device private constructor(private val client: Client) {
     suspend fun send(timeline: String, content: Content): String =
         client.command("send", "timeline" to timeline, "content" to encode(content)).decode()
 
-    /** Replaces the content of a message. */
+    /** Changes what the content names, in a message that the device has. An empty value removes its attribute. */
     suspend fun edit(timeline: String, seq: Long, content: Content): String =
         client.command("edit", "timeline" to timeline, "seq" to seq, "content" to content.encoded()).decode()
 

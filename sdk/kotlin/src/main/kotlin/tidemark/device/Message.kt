@@ -71,8 +71,10 @@ data class Content(
     val tags: List<String>? = null,
     /** Takes the place of the conversation's timer. With 0 the message lasts. */
     val timerSeconds: Long? = null,
-    /** An edit keeps the type, the payload and the attributes that it does not name. */
+    /** An edit keeps what it does not name, as it does by default. It excludes [replace]. */
     val merge: Boolean = false,
+    /** An edit replaces the type, the payload and the attributes. The device then need not have the message. */
+    val replace: Boolean = false,
 ) {
     constructor(text: String, tags: List<String>? = null) : this("text", text.encodeUtf8(), tags = tags)
 }

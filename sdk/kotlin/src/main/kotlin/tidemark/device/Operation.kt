@@ -52,6 +52,8 @@ data class Draft(
     val timerSeconds: Long? = null,
     /** See [Content.merge]. */
     val merge: Boolean = false,
+    /** See [Content.replace]. */
+    val replace: Boolean = false,
 )
 
 /** What an operation does. */

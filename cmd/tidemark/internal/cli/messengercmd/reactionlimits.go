@@ -1,0 +1,40 @@
+package messengercmd
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/kit"
+)
+
+// allowedKeys returns those of --reaction-key. An empty key that stands alone allows all.
+func (f *participantFlags) allowedKeys() []string {
+	if len(f.reactionKeys) == 1 && f.reactionKeys[0] == "" {
+		return nil
+	}
+	return f.reactionKeys
+}
+
+// keepOtherLimit completes limits of which the command names only one, because a request replaces both.
+func keepOtherLimit(cmd *cobra.Command, a *kit.App, id tidemark.TimelineID, limits *tidemark.ReactionLimits) error {
+	keys, perUser := cmd.Flags().Changed("reaction-key"), cmd.Flags().Changed("reactions-per-user")
+	if keys == perUser {
+		return nil
+	}
+	return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		present, err := c.Conversation(ctx, id)
+		switch {
+		case errors.Is(err, tidemark.ErrTimelineNotFound):
+			return nil
+		case keys:
+			limits.PerUser = present.ReactionLimits.PerUser
+		default:
+			limits.Keys = present.ReactionLimits.Keys
+		}
+		return err
+	})
+}
