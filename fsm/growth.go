@@ -11,8 +11,67 @@ import (
 // policies trim. Neither do changes of access, removals of participants and the audit trail: a full
 // disk must not delay a revocation.
 //
-// It judges as if the store were empty. Machine.Weigh knows the state.
+// It judges as if the store were empty. Machine.WeighGrowth knows the state.
 func Grows(command []byte) bool { return scale{store: noSizes{}}.load(command).Growth == raftlog.Adds }
+
+// WeighGrowth is Weigh for a node whose disk is nearly full. Weigh takes a command for a trade by its kind, because it
+// runs for each proposal. WeighGrowth also looks up whether the command adds more than it removes.
+func (m *Machine) WeighGrowth(encoded []byte) raftlog.Load {
+	load := m.Weigh(encoded)
+	if load.Growth == raftlog.Trades {
+		if adds, err := m.tradeAdds(encoded); adds || err != nil {
+			load.Growth = raftlog.Adds
+		}
+	}
+	return load
+}
+
+func (m *Machine) tradeAdds(encoded []byte) (bool, error) {
+	c := spareCommands.Get().(*command)
+	defer c.release()
+	if err := decodeCommand(encoded, c); err != nil {
+		return false, err
+	}
+	switch c.kind {
+	case kindAck:
+		return m.addsCursor(c.ack)
+	case kindAcks:
+		if c.acks.AllTags { // each participant gets a mark for its tags
+			return true, nil
+		}
+		return m.addsCursor(c.acks.Acks...)
+	case kindTrim: // Weigh has found that its marks take more than it frees
+		return true, nil
+	case kindDelete:
+		return m.store.DeletionGrows(c.deleteTimeline.Timeline, rule9GoneReferences)
+	case kindChangeAccess:
+		a := &c.changeAccess.AccessChange
+		grants := a.Action == tidemark.GrantVerbs && !a.Grant.Deny
+		return grants || a.Action == tidemark.AssignRole || a.Action == tidemark.CreateKey, nil
+	case kindAct:
+		if len(c.act.Command) > 0 {
+			return m.tradeAdds(c.act.Command)
+		}
+	}
+	return false, nil
+}
+
+// addsCursor reports whether an item would write although its reader has no cursor in its timeline.
+func (m *Machine) addsCursor(acks ...Ack) (bool, error) {
+	for _, a := range acks {
+		for i := range a.Items {
+			lacks, err := m.store.LacksCursor(a.Items[i].Timeline, a.Reader)
+			if err != nil {
+				return false, err
+			}
+			one := Ack{Reader: a.Reader, Items: a.Items[i : i+1], Rewind: a.Rewind}
+			if lacks && m.Rehearse(one.Encode(), m.store.Applied().Time.Go()).Writes {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
+}
 
 // growth judges the commands whose weight does not read the store. Those that have no case add to it.
 func (s scale) growth(c *command) (raftlog.Growth, error) {

@@ -52,6 +52,13 @@ func TestGrowthIsJudgedByTheWrites(t *testing.T) {
 		return UpdateDialogs{User: "u1", Items: []DialogItem{{DialogUpdate: u}}}
 	}
 	blocks := func(c tidemark.BlockChange) UpdateBlocks { return UpdateBlocks{User: "u1", BlockChange: c} }
+	ack := func(reader tidemark.ReaderID, id tidemark.TimelineID, mark tidemark.SeqID) Ack {
+		return Ack{Reader: reader, Items: []AckItem{{Timeline: id, Delivered: &mark}}}
+	}
+	access := func(action tidemark.AccessAction) ChangeAccess {
+		grant := tidemark.Grant{Subject: "bot", Verbs: tidemark.VerbRead, Scope: "conv/"}
+		return ChangeAccess{AccessChange: tidemark.AccessChange{Action: action, Grant: grant}, FirstAdmin: "admin"}
+	}
 	inboxes, bob := []tidemark.TimelineID{"inbox/a", "inbox/b"}, []tidemark.Principal{"bob"}
 	size := len(b.dump())
 	for _, c := range []struct {
@@ -64,7 +71,16 @@ func TestGrowthIsJudgedByTheWrites(t *testing.T) {
 		{"a trim of a channel", Trim{Timeline: "conv/channel", First: 2}, raftlog.Frees},
 		{"the expiry of a trimmed message", expire, raftlog.Frees},
 		{"a trim of a long message", Trim{Timeline: "conv/long", First: 2}, raftlog.Frees},
-		{"a trim of short messages", Trim{Timeline: "conv/group", First: 11}, raftlog.Trades},
+		{"a trim of short messages", Trim{Timeline: "conv/group", First: 11}, raftlog.Adds},
+		{"a first cursor", ack("bot", "conv/group", 12), raftlog.Adds},
+		{"a cursor that moves", ack("bot", "conv/group", 13), raftlog.Trades},
+		{"a first cursor among others", Acks{Acks: []Ack{ack("bot", "conv/group", 14), ack("u1#d", "conv/group", 1)}},
+			raftlog.Adds},
+		{"no mark", ack("new", "conv/group", 0), raftlog.Trades},
+		{"a mark in no timeline", ack("new", "conv/none", 1), raftlog.Trades},
+		{"a mark of an outsider", boundRead("eve", "conv/group", query.AsParticipant), raftlog.Trades},
+		{"a grant", access(tidemark.GrantVerbs), raftlog.Adds},
+		{"a revocation", access(tidemark.RevokeVerbs), raftlog.Trades},
 		{"a trim of an inbox", Trim{Timeline: "inbox/u0", First: 20}, raftlog.Frees},
 		{"a new recipient", recipients(tidemark.RecipientChange{Add: inboxes}), raftlog.Adds},
 		{"a recipient less", recipients(tidemark.RecipientChange{Remove: inboxes[:1]}), raftlog.Frees},
@@ -79,9 +95,10 @@ func TestGrowthIsJudgedByTheWrites(t *testing.T) {
 		{"a block", blocks(tidemark.BlockChange{Block: bob}), raftlog.Adds},
 		{"a block less", blocks(tidemark.BlockChange{Unblock: bob}), raftlog.Frees},
 		{"a deletion that tells members", DeleteTimeline{Timeline: "conv/long"}, raftlog.Trades},
+		{"a deletion that marks more than it frees", DeleteTimeline{Timeline: "conv/group"}, raftlog.Adds},
 		{"a deletion of an inbox", DeleteTimeline{Timeline: "inbox/u2"}, raftlog.Frees},
 	} {
-		got := b.machine.Weigh(c.command.Encode()).Growth
+		got := b.machine.WeighGrowth(c.command.Encode()).Growth
 		b.next(c.command.Encode())
 		before := size
 		size = len(b.dump())
@@ -96,7 +113,7 @@ func TestATrimFreesSpaceOnceTheInboxesAreTrimmed(t *testing.T) {
 	t.Parallel()
 	b := newGrowthBench(t)
 	trim := Trim{Timeline: "conv/group", First: 21}.Encode()
-	if got := b.machine.Weigh(trim).Growth; got != raftlog.Trades {
+	if got := b.machine.WeighGrowth(trim).Growth; got != raftlog.Adds {
 		t.Errorf("with references, the growth is %d", got)
 	}
 	for i := range 100 {
@@ -104,7 +121,7 @@ func TestATrimFreesSpaceOnceTheInboxesAreTrimmed(t *testing.T) {
 		b.succeed(err)
 		b.next(Trim{Timeline: head.Timeline, First: head.Last + 1}.Encode())
 	}
-	got, before := b.machine.Weigh(trim).Growth, len(b.dump())
+	got, before := b.machine.WeighGrowth(trim).Growth, len(b.dump())
 	b.next(trim)
 	if after := len(b.dump()); got != raftlog.Frees || after >= before {
 		t.Errorf("without references, the growth is %d, and the dump goes from %d to %d", got, before, after)

@@ -1,6 +1,8 @@
 package pebblestore
 
 import (
+	"math"
+
 	"tidemark"
 	"tidemark/internal/query"
 )
@@ -11,6 +13,8 @@ import (
 const (
 	// markBytes and deliveryBytes are about what a mark and an item of a delivery list take on the disk.
 	markBytes, deliveryBytes = 8, 3
+	// keptIDBytes is about what the id of a trimmed message takes while it is kept.
+	keptIDBytes = 40
 	// sampledReferences is how many references stand for all.
 	sampledReferences = 8
 )
@@ -18,6 +22,16 @@ const (
 // TrimGrows estimates whether a trim to a first entry takes more space than it frees. The trim ends after the message
 // with which it has met limit references.
 func (s *Store) TrimGrows(id tidemark.TimelineID, first tidemark.SeqID, limit int) (bool, error) {
+	return s.removalGrows(id, first, limit, false)
+}
+
+// DeletionGrows is TrimGrows for the deletion of a timeline, whose first step marks up to limit references. It leaves
+// out the notices to participants, which take the place of their records.
+func (s *Store) DeletionGrows(id tidemark.TimelineID, limit int) (bool, error) {
+	return s.removalGrows(id, math.MaxUint64, limit, true)
+}
+
+func (s *Store) removalGrows(id tidemark.TimelineID, first tidemark.SeqID, limit int, deletion bool) (bool, error) {
 	return viewed(s, func(v *view) (bool, error) {
 		h, found, err := v.head(id)
 		end := min(first, h.Last+1)
@@ -37,7 +51,11 @@ func (s *Store) TrimGrows(id tidemark.TimelineID, first tidemark.SeqID, limit in
 			}
 			return met < limit, err
 		})
-		freed := uint64(end-h.First)*(entryOverhead+h.Bytes/h.Entries()) + uint64(met)*deliveryBytes
+		freed := uint64(end-h.First) * (entryOverhead - keptIDBytes + h.Bytes/h.Entries())
+		if deletion {
+			freed = h.Entries()*entryOverhead + h.Bytes
+		}
+		freed += uint64(met) * deliveryBytes
 		if err != nil || uint64(met)*markBytes <= freed {
 			return false, err
 		}
@@ -60,6 +78,21 @@ func (v *view) keptOf(references []query.Reference) (kept int, err error) {
 		}
 	}
 	return kept, nil
+}
+
+// LacksCursor reports whether a timeline exists, and has no record yet for the marks of a reader.
+func (s *Store) LacksCursor(id tidemark.TimelineID, reader tidemark.ReaderID) (bool, error) {
+	return viewed(s, func(v *view) (bool, error) {
+		h, exists, err := v.head(id)
+		if err != nil || !exists {
+			return false, err
+		}
+		_, found, err := v.storedCursor(h.Number, reader)
+		if user, hides := hiderOf(reader); hides && !found && err == nil {
+			_, found, err = v.storedCursor(h.Number, user)
+		}
+		return !found, err
+	})
 }
 
 // CleanUpGrows reports whether the next step through the remains of a timeline marks references, and has no cursors to

@@ -3,8 +3,11 @@ package rpc
 import (
 	"context"
 
+	"google.golang.org/grpc/status"
+
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/reasons"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog/cluster"
@@ -69,6 +72,9 @@ func (r remote) Ack(ctx context.Context, leader cluster.Leader, a service.Ack) (
 		}
 	}
 	reply, err := forwardTo(ctx, r.Server, leader, "Ack", req, (*leaderConnection).Ack)
+	if reasons.NameIn(status.Convert(err)) == reasons.NameOf(tidemark.ErrDiskFull) {
+		return acked, tidemark.ErrDiskFull // a sync goes on without the new cursors
+	}
 	if err != nil {
 		return acked, err
 	}

@@ -189,7 +189,7 @@ func (n *Node) apiOptions(p *Parts, keeper *housekeeping.Keeper) rpc.Options {
 	options.Node = p.Raft
 	options.Standby = p.Raft.IsStandby
 	options.Full = n.refusesGrowth
-	options.Weigh = p.Machine.Weigh
+	options.Weigh = p.Machine.WeighGrowth
 	options.Store = p.Store
 	options.Archive = p.Archive
 	options.Tails = p.tails

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -158,6 +159,29 @@ func (k *acker) ackedForUser(ctx context.Context, a *Ack, ofUser *fsm.AckResult,
 			users = users[1:]
 		}
 	}
+}
+
+// ackForSync is ackAnywhere. If a nearly full disk refuses a partial Ack, only the items without a cursor fail, and the
+// sync goes on. An Ack of its own fails as a whole, because devices take the failure of an item for a lasting one.
+func (k *acker) ackForSync(ctx context.Context, a Ack, failed []*tidemark.TimelineError) (Acked, error) {
+	acked, full := k.ackAnywhere(ctx, a, failed...)
+	if !a.Partial || !errors.Is(full, tidemark.ErrDiskFull) || errors.Is(full, tidemark.ErrOutcomeUnknown) {
+		return acked, full
+	}
+	items := a.Items
+	a.Items = nil
+	for _, item := range items {
+		page, err := k.store.CursorsIn(a.Reader, []tidemark.TimelineID{item.Timeline})
+		if err != nil {
+			return Acked{}, err
+		}
+		if len(page.Cursors) == 0 || page.Cursors[0].UpdatedTime == tidemark.NoTime {
+			failed = append(failed, &tidemark.TimelineError{Timeline: item.Timeline, Err: full})
+		} else {
+			a.Items = append(a.Items, item)
+		}
+	}
+	return k.ackAnywhere(ctx, a, failed...)
 }
 
 // ackAnywhere is ack for a read that carries an acknowledgement: if another node leads, it is done

@@ -73,7 +73,7 @@ func (s *Service) Sync(ctx context.Context, r *SyncRequest) (page SyncPage, err 
 	if err := s.pager.rehearseSync(ctx, held, p, r); err != nil {
 		return page, err
 	}
-	acked, err := s.acker.ackAnywhere(ctx, r.Acks, failed...)
+	acked, err := s.acker.ackForSync(ctx, r.Acks, failed)
 	if err != nil {
 		return page, err
 	}

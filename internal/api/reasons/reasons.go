@@ -248,11 +248,14 @@ func metadataOf(err error) map[string]string {
 
 // Given reports that a status was made by StatusOf, here or on another node, and
 // not by the machinery in between.
-func Given(s *status.Status) bool {
+func Given(s *status.Status) bool { return NameIn(s) != "" }
+
+// NameIn returns the reason of a status that StatusOf has made, or "".
+func NameIn(s *status.Status) string {
 	for _, detail := range s.Details() {
 		if info, ok := detail.(*errdetails.ErrorInfo); ok && info.GetDomain() == Domain {
-			return true
+			return info.GetReason()
 		}
 	}
-	return false
+	return ""
 }
