@@ -375,6 +375,9 @@ func (s *stream) settleOne(tag uint64, o *wire.AppendOutcome, position tidemark.
 		Digest: o.Digest, Duplicate: o.Duplicate, Position: position,
 		Inboxes: o.Inboxes, RecipientsVersion: o.RecipientsVersion,
 	}
+	if o.Digest == (tidemark.Digest{}) { // the retry of a trimmed message
+		pending.result.ServerTime = time.Time{}
+	}
 	return pending, nil
 }
 

@@ -85,9 +85,11 @@ func testRealTrimAndDelete(t *testing.T) {
 			t.Errorf("an inbox of which sources are gone: %+v, %v", verified, err)
 		}
 	}
-	if again := mustAppendWith(t, c, client.Draft{Timeline: "conv/1", ID: "m1"}); again.Duplicate || again.SeqID != messages+1 {
+	if again := mustAppendWith(t, c, client.Draft{Timeline: "conv/1", ID: "m1"}); !again.Duplicate ||
+		again.SeqID != 1 || !again.ServerTime.IsZero() {
 		t.Errorf("an id that was trimmed: %+v", again)
 	}
+	mustAppendWith(t, c, client.Draft{Timeline: "conv/1", ID: "later"})
 	if _, err := c.Trim(ctx, "conv/1", messages+3); !errors.Is(err, tidemark.ErrInvalid) {
 		t.Errorf("a trim beyond the end: %v", err)
 	}

@@ -13,6 +13,8 @@ import (
 type verdict struct {
 	// duplicate is the SeqID that already holds the message, or 0 for a new message.
 	duplicate tidemark.SeqID
+	// gone says that only the id of that message is left.
+	gone bool
 }
 
 // append applies one Append. It checks the rules, judges the message against its timeline, and only then writes.
@@ -44,7 +46,7 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 	}
 	earlier, planned := before[a.Draft.ID]
 	if planned && contentOf(earlier.draft) == contentOf(&a.Draft) {
-		return verdict{earlier.seq}, nil
+		return verdict{duplicate: earlier.seq}, nil
 	}
 	var known pebblestore.DedupeEntry
 	var found bool
@@ -53,9 +55,13 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 			return v, err
 		}
 	}
-	if found {
+	if known.Gone {
+		if _, may, err := t.mayRepeatGone(&a.Draft, a.Participant, head, known.SeqID); err != nil || may {
+			return verdict{duplicate: known.SeqID, gone: true}, err
+		}
+	} else if found {
 		if retry, err := t.isRetry(&a.Draft, head.Number, known); err != nil || retry {
-			return verdict{known.SeqID}, err
+			return verdict{duplicate: known.SeqID}, err
 		}
 	}
 	var writer tidemark.Participant
@@ -67,7 +73,7 @@ func (t *transition) judge(a *Append, head *tidemark.Head, exists bool, before a
 	switch {
 	case planned:
 		return v, refuse(&tidemark.MessageIDConflictError{})
-	case found && known.SeqID < writer.First:
+	case known.Gone || (found && known.SeqID < writer.First):
 		return v, refuse(tidemark.ErrMessageIDConflict) // the sender may know nothing else of that message
 	case found:
 		return v, t.conflict(&a.Draft, head.Number, known.SeqID)
@@ -81,8 +87,8 @@ func contentOf(d *tidemark.Draft) tidemark.ContentHash {
 	return d.Hash(tidemark.HashPayload(d.Payload))
 }
 
-// lookup finds the id of a draft. An archived message is found only by a retry: one that follows it soon, or has its
-// client time.
+// lookup finds the id of a draft. Once the id of an archived message is no longer kept, only a retry with its client
+// time finds it.
 func (t *transition) lookup(head *tidemark.Head, d *tidemark.Draft) (pebblestore.DedupeEntry, bool, error) {
 	known, found, err := t.batch.Lookup(head.Number, d.ID)
 	if err != nil || found {
@@ -131,6 +137,9 @@ func (t *transition) conflict(d *tidemark.Draft, number uint64, seq tidemark.Seq
 // execute writes what judge decided. head is the head of the draft's timeline, if that exists.
 func (t *transition) execute(a *Append, head *tidemark.Head, exists bool, v *verdict) (AppendResult, error) {
 	d := &a.Draft
+	if v.gone {
+		return AppendResult{SeqID: v.duplicate, ServerTime: tidemark.NoTime, Duplicate: true}, nil
+	}
 	if v.duplicate != 0 {
 		return t.repeat(head.Number, v.duplicate)
 	}

@@ -11,7 +11,8 @@ const MaxCleanUpReferences = rule9GoneReferences
 // CleanUp does a bounded part of the work that deletions have left; see query.Remains. The leader proposes it.
 // It needs LevelCleanUp. Its result is a CleanUpResult.
 type CleanUp struct {
-	// Number is that of a timeline. Without any other field, the command removes the next of its remains.
+	// Number is that of a timeline. Without any other field, the command removes the next of its remains. With
+	// the Number 0 it forgets the next kept ids that are due at the time of its entry, from LevelKeptIDs on.
 	Number uint64
 	// References are entries of inboxes, from the delivery lists of a dropped run. Each is marked if its message is
 	// gone.
@@ -33,6 +34,10 @@ func (t *transition) cleanUp(c *CleanUp) (CleanUpResult, error) {
 	case c.Search:
 		t.batch.ForgetRuns()
 		return CleanUpResult{}, t.unsettle()
+	case n == 0 && c.Run == 0 && c.Number == 0:
+		writes, err := t.batch.SweepIDs()
+		t.delivered += writes
+		return CleanUpResult{}, err
 	case n == 0 && c.Run == 0:
 		writes, err := t.batch.CleanUp(c.Number)
 		t.delivered += writes

@@ -56,6 +56,8 @@ func TestCompactedAnswerIsSmall(t *testing.T) {
 		if result := b.next(Tidy{Timeline: id, First: 2, Last: edits + 1, Compact: true}.Encode())[0].(TidyResult); result.Err != nil {
 			t.Fatal(result.Err)
 		}
+		const eightDays = 8 * 24 * 3600                                               // each index is a second
+		b.mustApply(entryOf(b.machine.Applied().Index+eightDays, CleanUp{}.Encode())) // the ids of the edits end
 		after := b.usageOf(id)
 		t.Logf("%s: %d edits take %d bytes in %d keys, and compacted %d in %d", id, edits,
 			before.bytes-plain[id].bytes, before.keys-plain[id].keys, after.bytes-plain[id].bytes, after.keys-plain[id].keys)

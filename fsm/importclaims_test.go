@@ -51,12 +51,12 @@ func withArchivedIDs(t *testing.T) *archiveBench {
 }
 
 // muchLater is after the time for which an append recognizes the id of an archived message.
-const muchLater = 100_000
+const muchLater = 700_000
 
 func TestImportDoublesNoArchivedID(t *testing.T) {
 	t.Parallel()
 	b := withArchivedIDs(t)
-	b.mustApply(entryOf(muchLater, Noop{}.Encode()))
+	b.mustApply(entryOf(muchLater, CleanUp{}.Encode()))
 	one := func(seq tidemark.SeqID, id string) []byte {
 		item := ImportItem{Draft: draft("", id, "second"), ServerTime: muchLater * 1e9}
 		return Import{Timeline: moved, First: seq, Items: []ImportItem{item}}.Encode()
@@ -73,7 +73,7 @@ func TestImportDoublesNoArchivedID(t *testing.T) {
 func TestExportWithAnIDTwiceIsImported(t *testing.T) {
 	t.Parallel()
 	source := withArchivedIDs(t)
-	source.mustApply(entryOf(muchLater, appendOf(moved, "m7", "second")))
+	source.mustApply(entryOf(muchLater, CleanUp{}.Encode(), appendOf(moved, "m7", "second")))
 	for object, content := range source.contents {
 		source.do(Thaw{Object: object.String(), Content: content}.Encode())
 	}

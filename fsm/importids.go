@@ -4,7 +4,8 @@ import "tidemark"
 
 // An import gives no id to a second message, even if the first one is archived. An export is the exception: its source
 // may have given an id again after it had archived or trimmed the first message. The digests of its items prove that
-// they are such a history, which the import copies as it is. The newer message gets the id.
+// they are such a history, which the import copies as it is. The newer message gets the id. An id that is
+// kept without its message is no obstacle to any import.
 
 // isCopied reports whether an item is a part of another timeline's history that leads to this head.
 func (t importing) isCopied(item *ImportItem, message *importedMessage, head *tidemark.Head) bool {
@@ -35,6 +36,10 @@ func (t importing) judgeImportedID(
 	}
 	if err != nil || !found {
 		return false, err
+	}
+	if known.Gone { // the item takes the id over, as a copied one does
+		message.copied = true
+		return false, nil
 	}
 	return true, t.otherMessage(item, at, message, head.Number, known)
 }

@@ -101,6 +101,7 @@ type wholeStore interface {
 	timerStore
 	userStore
 	entryStore
+	keptIDStore
 }
 
 var errPartialStore = errors.New("it needs a *pebblestore.Store, or a Store that embeds one")
@@ -181,6 +182,7 @@ func (k *Keeper) addJobs() {
 		k.mover = k.addMover(k.retention.job)
 	}
 	k.search = k.addSearcher(k.retention.job)
+	k.runner.Add(k.keptIDJob())
 	k.runner.Add(k.erasureRecordJob())
 	k.runner.Add(k.dialogIndexJob())
 	k.runner.Add(k.userIndexJob())

@@ -38,8 +38,8 @@ type CheckReport struct {
 //     digests are the chain from the initial digest to the head's, recomputed from
 //     the contents but for compacted entries, which have none, their server times never
 //     run backwards, and their sizes add up;
-//   - each message but references has its dedupe entry, and there are no others; each
-//     reference refers to a message;
+//   - each message but references has its dedupe entry, and each other one is lean and in a queued list of
+//     kept ids; each reference refers to a message;
 //   - each message with a sender has its entry in the index of senders, which counts the
 //     messages of each user without a gap, and has no others;
 //   - a run continues the chain in place of its entries, and its object is not garbage; objects are not read;
@@ -130,7 +130,8 @@ func (c *checker) run(s *Store) (err error) {
 	}
 	for _, step := range []func() error{
 		c.checkSingles, c.checkTimelines, c.checkHeads, c.checkReaders, c.checkDescriptions, c.checkChanges,
-		c.checkAccess, c.checkParticipations, c.checkRemovals, c.checkGarbage, c.checkLifetimes, c.onCheckStore,
+		c.checkAccess, c.checkParticipations, c.checkRemovals, c.checkGarbage, c.checkLifetimes, c.checkKeptQueue,
+		c.onCheckStore,
 	} {
 		if err := step(); err != nil {
 			return err

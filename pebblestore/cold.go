@@ -96,7 +96,7 @@ func (b *stage) loadRest(entries []Upcoming, rows []*residentRow[headRow], sent 
 
 func (c *coldLookup) readRest(v *view) {
 	if c.wantsID {
-		e, err := v.dedupe(c.row.number, c.row.summary.spellingsOf(c.entry.ID, c.row.first))
+		e, err := v.dedupe(c.row.number, c.row.summary.spellingsOf(c.entry.ID))
 		c.wantsID = e.SeqID == 0 && err == nil
 	}
 	if c.wantsSent {

@@ -249,10 +249,11 @@ func (b *Batch) compact(h *tidemark.Head, run []ended) error {
 	for i := range before {
 		before[i] = run[i].m.Digest
 	}
+	ids := b.keepIDs(h.Number, &row.summary)
 	for i := range run {
 		m := &run[i].m
 		h.Bytes -= run[i].size
-		if err := b.forgetID(h.Number, &row.summary, m.ID, m.SeqID); err != nil {
+		if err := ids.remove(m.ID, m.SeqID, m.ServerTime, true); err != nil {
 			return err
 		}
 		list, err := b.Deliveries(h.Number, m.SeqID)
@@ -263,6 +264,7 @@ func (b *Batch) compact(h *tidemark.Head, run []ended) error {
 			b.engine.Delete(appendDeliveryKey(b.key[:0], h.Number, m.SeqID))
 		}
 	}
+	ids.finish()
 	b.engine.DeleteRange(messageRange(h.Number, first, last))
 	b.engine.DeleteRange(engine.Range{
 		Start: appendSenderKey(nil, h.Number, revisions, first), End: appendSenderKey(nil, h.Number, revisions, last),

@@ -15,6 +15,8 @@ type DedupeEntry struct {
 	// Content is the beginning of the message's ContentHash. 16 bytes of SHA-256 distinguish contents as well as
 	// the digest chain does.
 	Content [16]byte
+	// Gone says that the message was trimmed, compacted or lost, and only its id is kept. Content is then not set.
+	Gone bool
 }
 
 // Matches reports whether the message with the id has this content.
@@ -36,7 +38,7 @@ const dedupeEntryBytes = 8 + 16
 // storedDedupe is a dedupe entry as the store has it. Its SeqID is 0 if there is none.
 type storedDedupe struct {
 	DedupeEntry
-	// lean says that Content is not set, because the message's record implies it.
+	// lean says that Content is not set, because the message's record implies it or has left the store.
 	lean bool
 }
 
@@ -87,6 +89,15 @@ func appendShadow(key []byte, seq tidemark.SeqID) []byte {
 	return binary.BigEndian.AppendUint64(append(key, 0), uint64(seq))
 }
 
+// isShadow reports whether appendShadow has made a key.
+func isShadow(key []byte) bool {
+	id := key[numberPrefixBytes:]
+	if id[0] == packedMark {
+		return len(id) > 1+len(uuid{})
+	}
+	return bytes.IndexByte(id, 0) >= 0
+}
+
 // idOfDedupeKey returns the id in the key of a dedupe entry.
 func idOfDedupeKey(key []byte) tidemark.MessageID {
 	id := key[numberPrefixBytes:]
@@ -112,10 +123,10 @@ type spellings struct {
 	both bool
 }
 
-// spellingsOf is for a timeline whose entries begin at first.
-func (s *summary) spellingsOf(id tidemark.MessageID, first tidemark.SeqID) spellings {
+// spellingsOf does not ask where the entries begin, because the ids of trimmed ones may be kept.
+func (s *summary) spellingsOf(id tidemark.MessageID) spellings {
 	newest := spell(id, s.leanFrom != 0)
-	return spellings{newest, newest.packed && !s.isLean(first)}
+	return spellings{newest, newest.packed && s.leanFrom > 1}
 }
 
 func (s spellings) each(yield func(storedID) bool) {
@@ -161,7 +172,7 @@ func (b *stage) mayHaveID(row *headRow, id tidemark.MessageID) bool {
 	if row.summary.excludes(id) {
 		return false
 	}
-	for spelling := range row.summary.spellingsOf(id, row.first).each {
+	for spelling := range row.summary.spellingsOf(id).each {
 		b.key = appendDedupeKey(b.key[:0], row.number, spelling)
 		if b.engine.MayHave(b.key) && (!b.store.writer.absent[absentID{row.number, id}] || b.engine.Buffered(b.key)) {
 			return true
@@ -175,7 +186,7 @@ func (b *stage) findID(row *headRow, id tidemark.MessageID) (storedDedupe, error
 	if !b.mayHaveID(row, id) {
 		return storedDedupe{}, nil
 	}
-	return b.view.dedupe(row.number, row.summary.spellingsOf(id, row.first))
+	return b.view.dedupe(row.number, row.summary.spellingsOf(id))
 }
 
 // Lookup finds a message id in the timeline with the number.
@@ -192,32 +203,26 @@ func (b *Batch) Lookup(number uint64, id tidemark.MessageID) (DedupeEntry, bool,
 		return DedupeEntry{}, false, err
 	}
 	if e.lean {
-		var content tidemark.ContentHash
-		content, err = b.impliedContent(h.row, id, e.SeqID)
-		copy(e.Content[:], content[:])
+		err = b.imply(h.row, id, &e.DedupeEntry)
 	}
 	return e.DedupeEntry, err == nil, err
 }
 
-// impliedContent returns the hash that a lean dedupe entry leaves out.
-func (b *Batch) impliedContent(row *headRow, id tidemark.MessageID, seq tidemark.SeqID) (tidemark.ContentHash, error) {
-	if row.summary.isLean(seq) {
-		if m, err := b.Message(row.number, seq); err != nil || m.ID == id {
-			return appended(&m), err
-		}
-	}
-	key := appendDedupeKey(nil, row.number, storedID{text: id})
-	return tidemark.ContentHash{}, damaged(key, "entry is not that of message %d", seq)
-}
-
-// forgetID deletes the dedupe entry of a message. A compacted entry has none.
-func (b *stage) forgetID(number uint64, s *summary, id tidemark.MessageID, seq tidemark.SeqID) error {
-	if id == "" {
+// imply sets the hash that a lean dedupe entry leaves out, or Gone. It needs the run of an archived message.
+func (b *Batch) imply(row *headRow, id tidemark.MessageID, e *DedupeEntry) error {
+	kept := b.Level() >= KeptIDLevel
+	if e.Gone = kept && e.SeqID < row.first; e.Gone {
 		return nil
 	}
-	key, err := b.view.dedupeKeyOf(number, s, id, seq)
-	if err == nil {
-		b.engine.Delete(key)
+	m, err := b.Message(row.number, e.SeqID)
+	if e.Gone = kept && m.Revises != nil && m.Revises.Compacted; e.Gone || err != nil {
+		return err
 	}
-	return err
+	if m.ID != id || !row.summary.isLean(e.SeqID) {
+		key := appendDedupeKey(nil, row.number, storedID{text: id})
+		return damaged(key, "entry is not that of message %d", e.SeqID)
+	}
+	content := appended(&m)
+	copy(e.Content[:], content[:])
+	return nil
 }

@@ -95,6 +95,9 @@
 //	0x37  number u64  inbox u64           of a removed user: end, floor, hidden before, created time of the inbox
 //	0x38  SHA-256 of a user, 16 bytes  number u64
 //	                                      version u8: the user was removed. The empty user: a conversation was deleted
+//	0x39  number u64  last seq u64        the ids that one command has kept; see keptids.go
+//	0x3a  due i64  number u64  last seq u64
+//	                                      nothing: those lists, by their end. A list may be gone
 //
 // The values of 0x35 to 0x37 are a version u8 and uvarints, without the zeros at their end. In 0x2d 0x02, the tag of
 // zeros counts all replies that are not silent.
@@ -160,6 +163,9 @@
 //
 //	block uvarint  redacted entries that its count lacks uvarint  quiet reactions uvarint
 //
+// Version 7 is of a timeline whose recipient set gets plain appends. It has the fields of version 6, each of which may
+// be 0. If the first lean seq is 0, no ordinal has a span.
+//
 // Message record; the timeline id and the SeqID are known from the key:
 //
 //	version u8
@@ -220,10 +226,15 @@
 // In version 2 the number is doubled, and has 1 added if the inbox was not in the recipient set.
 // In version 3 it is multiplied by 4, and has 1 added for a listed inbox, or 2 for a mentioned one.
 //
-// Dedupe entry, kept as long as the store has its message; a reference has none:
+// Dedupe entry, of a message in the store or of a kept id; a reference has none:
 //
 //	seq u64  the first 16 bytes of the content hash
-//	seq uvarint         in place of both, of a lean entry that is no revision entry
+//	seq uvarint         in place of both, of a lean entry that is no revision entry, and of a kept id
+//
+// Kept ids:
+//
+//	version u8  due i64
+//	until the end: seq uvarint, less the one before  the end of the dedupe key, after the number, text
 //
 // Cursor record:
 //
@@ -291,7 +302,8 @@
 //
 // Retention policy:
 //
-//	version u8  flags u8 (bit 0: acked by all)  max age uvarint, in nanoseconds
+//	version u8  flags u8 (bit 0: acked by all; from level 22, bit 1: exact, bit 2: first limit)
+//	max age uvarint, in nanoseconds
 //	max messages uvarint  max bytes uvarint  keep at least uvarint
 //	readers: count uvarint, then for each: text
 //	cursor max idle uvarint  compact revisions after uvarint, both in nanoseconds

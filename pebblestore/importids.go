@@ -41,7 +41,7 @@ func (a ArchiveBatch) CheckIDs(h *tidemark.Head, ids []tidemark.MessageID) error
 }
 
 // ReleaseID lets the next message take an id. The message that has it now keeps a dedupe entry that no lookup finds,
-// as after a thaw. It needs SummaryLevel.
+// as after a thaw, unless it has left the store. It needs SummaryLevel.
 func (b *Batch) ReleaseID(number uint64, id tidemark.MessageID) error {
 	row, err := b.summarized(number)
 	if err != nil {
@@ -54,6 +54,9 @@ func (b *Batch) ReleaseID(number uint64, id tidemark.MessageID) error {
 	row.summary.shadowed = true
 	key := slices.Clone(b.view.key)
 	b.engine.Delete(key) // the next message may spell the id otherwise
-	b.engine.Set(appendShadow(key, entry.SeqID), entry.append(nil))
-	return nil
+	stored, err := b.view.hasMessage(number, entry.SeqID)
+	if stored {
+		b.engine.Set(appendShadow(key, entry.SeqID), entry.append(nil))
+	}
+	return err
 }

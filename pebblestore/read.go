@@ -85,7 +85,13 @@ func (v *view) seqOf(h *tidemark.Head, message tidemark.MessageID) (tidemark.Seq
 	if err != nil {
 		return 0, err
 	}
-	e, err := v.dedupe(h.Number, c.summary.spellingsOf(message, c.first))
+	e, err := v.dedupe(h.Number, c.summary.spellingsOf(message))
+	if err == nil && e.lean && e.SeqID >= h.First {
+		var record []byte
+		if record, err = v.record(h.Number, e.SeqID); err == nil && record[1]&flagCompacted != 0 {
+			e.SeqID = 0 // only the id is kept
+		}
+	}
 	if err == nil && e.SeqID == 0 {
 		e.SeqID, err = v.archivedSeqOf(h.Number, message, h.First)
 	}

@@ -18,9 +18,9 @@ import (
 const (
 	maxRunEntries = 1000
 	maxRunBytes   = 384 << 10
-	// A retry is recognized for retryWindow after its message, whatever it carries. Later it needs a client time, and
-	// one that was at most clientTimeAhead after the server time. Otherwise one wrong clock would have all appends to a
-	// timeline search its runs.
+	// A retry is recognized whatever it carries while its id is kept, or below KeptIDLevel for retryWindow after its
+	// message. Later it needs a client time, and one that was at most clientTimeAhead after the server time. Otherwise
+	// one wrong clock would have all appends to a timeline search its runs.
 	retryWindow     = time.Hour
 	clientTimeAhead = 24 * time.Hour
 )
@@ -43,8 +43,9 @@ type sealed struct {
 }
 
 type sealedMessage struct {
-	id  tidemark.MessageID
-	seq tidemark.SeqID
+	id   tidemark.MessageID
+	seq  tidemark.SeqID
+	time tidemark.Time
 	// edit is the newest revision of a message that was edited, and not redacted.
 	edit *tidemark.Revision
 	// expiry is when the message will expire, or 0.
@@ -130,7 +131,7 @@ func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
 	if m.Revises != nil && !m.Revises.Compacted {
 		request = make([]byte, len(DedupeEntry{}.Content))
 	}
-	own := sealedMessage{id: m.ID, seq: seq}
+	own := sealedMessage{id: m.ID, seq: seq, time: m.ServerTime}
 	if request != nil {
 		own.request = len(content) + 1
 	}
@@ -144,7 +145,7 @@ func (s *sealed) add(key, record []byte, seq tidemark.SeqID) error {
 	}
 	s.content, s.Object.Last, s.LastTime, s.Digest = content, seq, m.ServerTime, m.Digest
 	s.bytes += countedSize(record, &m)
-	s.until = max(s.until, later(m.ServerTime, retryWindow), min(m.ClientTime, later(m.ServerTime, clientTimeAhead)))
+	s.until = max(s.until, m.ServerTime, min(m.ClientTime, later(m.ServerTime, clientTimeAhead)))
 	if user, counted := sentBy(&m, reference{}); counted {
 		s.senders[user] = seq
 		s.sent += entries

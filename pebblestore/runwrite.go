@@ -39,14 +39,19 @@ func (a ArchiveBatch) PutRun(run *query.Run, referenced bool) (bool, error) {
 	if err := b.raiseCeiling(h.Number, &tidemark.Message{SeqID: h.Last + 1}); err != nil {
 		return false, err
 	}
+	if b.Level() < KeptIDLevel {
+		s.until = max(s.until, later(s.LastTime, retryWindow))
+	}
 	if !row.summary.archived || row.summary.until < s.until {
 		row.summary.archived, row.summary.until = true, s.until
 	}
+	ids := b.keepIDs(h.Number, &row.summary)
 	for _, m := range s.messages {
-		if err := b.forgetID(h.Number, &row.summary, m.id, m.seq); err != nil {
+		if err := ids.remove(m.id, m.seq, m.time, m.request != 0); err != nil {
 			return false, err
 		}
 	}
+	ids.finish()
 	entries := messageRange(h.Number, s.First, s.Object.Last+1)
 	b.engine.Free(entries)
 	b.engine.PurgeRange(entries, s.Size+s.Entries()*entryOverhead)
@@ -58,7 +63,7 @@ func (a ArchiveBatch) PutRun(run *query.Run, referenced bool) (bool, error) {
 		return false, err
 	}
 	archived, err := a.countEntries(&s.Run, 1)
-	if 2*archived >= h.Entries() { // as in Trim
+	if ids.replaced && 2*archived >= h.Entries() { // as in Trim
 		b.engine.PurgeRange(tableRange(tableDedupe, h.Number), 0)
 	}
 	return err == nil, err
@@ -162,6 +167,7 @@ func (a ArchiveBatch) Thaw(o query.Object, encoded []byte) (bool, error) {
 		return false, ErrOtherContent
 	}
 	b.changeHead(b.found) // so that the leader looks at the timeline again
+	kept := keptList{number: o.Number}
 	for i := range content.Records {
 		r := &content.Records[i]
 		b.engine.Set(appendMessageKey(b.key[:0], o.Number, r.Last), r.Message)
@@ -171,6 +177,12 @@ func (a ArchiveBatch) Thaw(o query.Object, encoded []byte) (bool, error) {
 		if err := a.restoreID(content, r, row); err != nil {
 			return false, err
 		}
+		if r.Message[1]&flagCompacted == 0 {
+			kept.last = r.Last
+		}
+	}
+	if b.Level() >= KeptIDLevel && kept.last != 0 { // the ids have their messages again
+		b.dropKeptList(&kept)
 	}
 	return true, a.drop(&run)
 }
@@ -192,7 +204,7 @@ func (a ArchiveBatch) restoreID(c *query.RunContent, r *query.RunRecord, row *he
 		return err
 	}
 	key := appendDedupeKey(nil, row.number, spell(m.ID, s.isLean(m.SeqID)))
-	if taken.SeqID != 0 {
+	if taken.SeqID != 0 && taken.SeqID != m.SeqID {
 		key, s.shadowed = appendShadow(key, m.SeqID), true
 	}
 	b.engine.Set(key, dedupeOf(&m, s, hash).append(b.value[:0]))

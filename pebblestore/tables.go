@@ -66,6 +66,8 @@ const (
 	tableMainLine
 	tableCleared
 	tableRemoval
+	tableKeptIDs
+	tableKeptQueue
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -235,6 +237,11 @@ func tables() [tableEnd]table {
 			describe: numberedName("deletion by inbox %x in"), check: checkSeqIDs(tableCleared),
 		},
 		tableRemoval: {cached: true, textless: true, describe: named("removal %x")},
+		tableKeptIDs: {
+			Table: asSeries, numbered: true, deleted: true, purged: true,
+			describe: sequenced("kept ids up to entry %d"), check: (*checker).checkKeptIDs,
+		},
+		tableKeptQueue: {describe: named("item %x in the queue of kept ids")},
 	}
 }
 

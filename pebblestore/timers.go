@@ -237,7 +237,7 @@ func (s *Store) StartsTimer(d *tidemark.Draft, asParticipant bool) (bool, error)
 				return false, err
 			}
 		}
-		known, err := v.dedupe(h.Number, summary.spellingsOf(d.ID, h.First))
+		known, err := v.dedupe(h.Number, summary.spellingsOf(d.ID))
 		return known.SeqID == 0, err
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"tidemark/pebblestore/engine"
 )
 
-// Trim deletes the entries of a timeline before first, with their dedupe entries, their entries in the
+// Trim deletes the entries of a timeline before first, with the dedupe entries of old ones, their entries in the
 // index of senders, and what is known of their redactions and deliveries. h is the head as the batch
 // leaves it, and first is at most Last+1. Trim changes h, and the caller puts it. It reads each entry
 // that it deletes, but drops runs unread. If it cannot, it writes nothing and returns a *query.ArchivedError.
@@ -35,9 +35,11 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 		return 0, err
 	}
 	t := trimming{batch: b, head: h, summary: s, references: references, senders: make(map[string]tidemark.SeqID)}
+	t.ids = b.keepIDs(h.Number, s)
 	if first, err = t.pass(first); err != nil {
 		return 0, err
 	}
+	t.ids.finish()
 	for _, user := range slices.Sorted(maps.Keys(t.senders)) {
 		if err := b.trimSender(h, s, user, t.senders[user]); err != nil {
 			return 0, err
@@ -59,7 +61,7 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 	if t.own > 0 { // references have no text, and ordinary compactions free their space
 		b.engine.PurgeRange(messageRange(h.Number, from, first), size-h.Bytes+t.own*entryOverhead)
 	}
-	if 2*t.own >= h.Entries() { // the ids lie among all others of the timeline, which a purge has to read
+	if t.ids.replaced && 2*t.own >= h.Entries() { // the ids lie among all others, which a purge has to read
 		b.engine.PurgeRange(tableRange(tableDedupe, h.Number), 0)
 	}
 	h.First = first
@@ -71,6 +73,7 @@ type trimming struct {
 	batch   *Batch
 	head    *tidemark.Head
 	summary *summary
+	ids     idKeeper
 	// met counts towards the limit references.
 	references, met int
 	// senders has the last message of each user that is deleted, and own counts the entries that are no references.
@@ -125,7 +128,7 @@ func (t *trimming) entry(seq tidemark.SeqID) error {
 	}
 	h.Bytes -= countedSize(record, &m)
 	t.own++
-	if err := b.forgetID(h.Number, t.summary, m.ID, seq); err != nil || t.references == 0 {
+	if err := t.ids.remove(m.ID, seq, m.ServerTime, m.Revises != nil); err != nil || t.references == 0 {
 		return err
 	}
 	met, err := b.markGone(h.Number, &m)

@@ -187,7 +187,7 @@ func (c *checker) checkRecipients(h *tidemark.Head) error {
 }
 
 // countDedupe counts the entries of a timeline: each message but references has one of
-// its own, so there are no others if there are as many.
+// its own, and so has each kept id, so there are no others if there are as many.
 func (c *checker) countDedupe(h *tidemark.Head) error {
 	w := c.walkers[tableDedupe]
 	count := uint64(0)
@@ -200,11 +200,12 @@ func (c *checker) countDedupe(h *tidemark.Head) error {
 	if err := w.ended(); err != nil {
 		return err
 	}
-	if count != c.own {
-		return damaged(appendHeadKey(nil, h.Timeline), "it has %d messages of its own and %d dedupe entries", c.own,
-			count)
+	kept, err := c.countKeptIDs(h)
+	if err == nil && count != c.own+kept {
+		return damaged(appendHeadKey(nil, h.Timeline), "it has %d messages of its own and %d dedupe entries, of which "+
+			"%d are kept ids", c.own, count, kept)
 	}
-	return nil
+	return err
 }
 
 func (c *checker) checkCursors(h *tidemark.Head) error {

@@ -148,8 +148,8 @@ func TestRetries(t *testing.T) {
 			return n.do(c).(fsm.AppendResult)
 		}
 		bare := fsm.Append{Draft: draft("conv/1", 1)}
-		if r := retry(bare, 2*round); !r.Duplicate || r.SeqID != 2 {
-			t.Errorf("within the hour: %+v", r)
+		if r := retry(bare, 6*24*time.Hour); !r.Duplicate || r.SeqID != 2 {
+			t.Errorf("within seven days: %+v", r)
 		}
 		if r := retry(timed, 100*grace); !r.Duplicate || r.SeqID != 1 {
 			t.Errorf("with its client time: %+v", r)

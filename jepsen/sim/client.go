@@ -213,8 +213,10 @@ func (c *client) appendAs(asked history.Operation, command func(attempt int) fsm
 
 // took fills in the answer to an item.
 func (c *client) took(item *history.Item, result *fsm.AppendResult, position tidemark.Position) {
-	item.SeqID, item.Duplicate, item.Digest = uint64(result.SeqID), result.Duplicate, result.Digest.String()
-	item.ServerTime, item.Position = int64(result.ServerTime), position.Index
+	item.SeqID, item.Duplicate, item.Position = uint64(result.SeqID), result.Duplicate, position.Index
+	if result.ServerTime != tidemark.NoTime { // the retry of a trimmed message has neither
+		item.Digest, item.ServerTime = result.Digest.String(), int64(result.ServerTime)
+	}
 	c.session = c.session.Later(position)
 	c.pool.saw(tidemark.TimelineID(item.Timeline), result.SeqID)
 }

@@ -59,8 +59,10 @@ func fill(item *history.Item, result *client.AppendResult) {
 	item.Outcome = history.OK
 	item.SeqID = uint64(result.SeqID)
 	item.Duplicate = result.Duplicate
-	item.Digest = result.Digest.String()
-	item.ServerTime = result.ServerTime.UnixNano()
+	if result.Digest != (tidemark.Digest{}) || !result.Duplicate { // the retry of a trimmed message has neither
+		item.Digest = result.Digest.String()
+		item.ServerTime = result.ServerTime.UnixNano()
+	}
 	item.Position = result.Position.Index
 }
 

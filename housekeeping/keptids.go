@@ -1,0 +1,33 @@
+package housekeeping
+
+import (
+	"context"
+
+	"tidemark"
+	"tidemark/fsm"
+	"tidemark/internal/jobs"
+)
+
+// keptIDStore is the part of a wholeStore that has the ids of removed messages.
+type keptIDStore interface {
+	DueIDs(now tidemark.Time, limit int) (lists int, oldest tidemark.Time, err error)
+}
+
+// keptIDJob forgets the ids that were kept for retries, when their time has passed.
+func (k *Keeper) keptIDJob() jobs.Job {
+	return jobs.Job{
+		Name: "message-ids", Level: fsm.LevelKeptIDs, Clock: jobs.TrustedClock, Every: k.Interval, Unable: k.partial,
+		Pending: func(now tidemark.Time) (jobs.Backlog, error) {
+			lists, oldest, err := k.whole.DueIDs(now, jobs.MaxCounted)
+			return jobs.Counted(lists, oldest), err
+		},
+		Step: func(ctx context.Context, now tidemark.Time) (more bool, err error) {
+			lists, _, err := k.whole.DueIDs(now, 1)
+			if err != nil || lists == 0 {
+				return false, err
+			}
+			err = k.propose(ctx, fsm.CleanUp{}.Encode())
+			return err == nil, err
+		},
+	}
+}
