@@ -2,7 +2,10 @@ package tidemark
 
 import (
 	"encoding/binary"
+	"reflect"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -269,15 +272,24 @@ func LifetimeOf(attributes map[string]string) (lifetime time.Duration) {
 	return lifetime
 }
 
-// Policy says which messages may be trimmed from the timelines whose ids start with Prefix. A
-// message may be trimmed if every given condition allows it; a policy without a condition trims
-// nothing. Conditions count messages, not entries: see docs/reference/calls.md. Other entries between
-// two messages are trimmed together with the older message. A policy can also remove cursors,
-// compact revision entries, and move old entries to the archive. If several policies match a
-// timeline, only the one with the longest prefix applies.
+// Policy says which messages are trimmed from the timelines whose ids start with Prefix. MaxAge,
+// MaxMessages and MaxBytes are upper limits. AckedByAll, AckedBy and KeepAtLeast protect messages
+// from every limit. Without a limit, a policy trims what its readers have received. Conditions count
+// messages, not entries: see docs/reference/calls.md. Other entries between two messages are trimmed
+// together with the older message. A policy can also remove cursors, compact revision entries, and
+// move old entries to the archive. If several policies match a timeline, only the one with the
+// longest prefix applies.
 type Policy struct {
-	// Prefix matches every timeline but the audit trail if it is empty.
+	// Prefix begins the ids of the timelines; see Matches. A node refuses a new prefix that is not
+	// empty and does not end in "/", unless Exact or Partial is set.
 	Prefix string
+	// Exact applies the policy only to the timeline whose id is Prefix. Partial lets Prefix end
+	// inside a part of an id, as "room-" does. Without both, a policy keeps the kind of match of the
+	// one that it replaces.
+	Exact, Partial bool
+	// FirstLimit trims a message once it is beyond any one limit. A node refuses a new policy that has
+	// several limits without it. A stored policy without it trims only what is beyond all its limits.
+	FirstLimit bool
 	// MaxAge allows messages whose server time is more than MaxAge before the cluster clock.
 	MaxAge time.Duration
 	// MaxMessages allows all but the newest MaxMessages messages. MaxBytes allows messages whose
@@ -288,7 +300,8 @@ type Policy struct {
 	// delivered.
 	AckedByAll bool
 	AckedBy    []ReaderID
-	// KeepAtLeast always retains the newest KeepAtLeast messages.
+	// KeepAtLeast always retains the newest KeepAtLeast messages. Like MaxMessages, it counts the
+	// messages that are not silent, unless the timeline has only silent ones.
 	KeepAtLeast uint64
 	// CursorMaxIdle removes the cursor of a reader that had a message to acknowledge but
 	// acknowledged nothing for this long. Removal can be up to CursorLifeInterval late. 0 removes
@@ -310,9 +323,57 @@ const DefaultKeepHot = 20
 // repeats what it acknowledged before. It keeps such acknowledgements from writing every time.
 const CursorLifeInterval = 24 * time.Hour
 
+// HooksPrefix begins the ids of the timelines in which hooks keep their state.
+const HooksPrefix = "hooks/"
+
+// Matches reports whether the policy applies to the timeline, unless one with a longer prefix does.
+// No policy matches the state of hooks. Only a prefix that begins with SettingsPrefix matches settings.
+func (p *Policy) Matches(id TimelineID) bool {
+	switch {
+	case strings.HasPrefix(string(id), HooksPrefix),
+		strings.HasPrefix(string(id), SettingsPrefix) && !strings.HasPrefix(p.Prefix, SettingsPrefix):
+		return false
+	case p.Exact:
+		return string(id) == p.Prefix
+	}
+	return id.SelectedBy(p.Prefix)
+}
+
+// NeedsMatch reports whether Prefix can mean one timeline or several: it is not empty, and does not
+// end in "/".
+func (p *Policy) NeedsMatch() bool { return p.Prefix != "" && !strings.HasSuffix(p.Prefix, "/") }
+
+// Replacing returns the policy as a node stores and lists it in the place of old, which may be nil.
+func (p Policy) Replacing(old *Policy) Policy {
+	if old != nil && !p.Exact && !p.Partial {
+		p.Exact = old.Exact
+	}
+	p.Partial = p.NeedsMatch() && !p.Exact
+	return p
+}
+
+// Equal reports whether two policies do the same.
+func (p Policy) Equal(other Policy) bool {
+	for _, each := range []*Policy{&p, &other} {
+		each.Partial = false // follows from Prefix and Exact
+		each.AckedBy = slices.Sorted(slices.Values(each.AckedBy))
+	}
+	return reflect.DeepEqual(p, other)
+}
+
+// Limits returns how many of MaxAge, MaxMessages and MaxBytes are set.
+func (p *Policy) Limits() (count int) {
+	for _, set := range [...]bool{p.MaxAge != 0, p.MaxMessages != 0, p.MaxBytes != 0} {
+		if set {
+			count++
+		}
+	}
+	return count
+}
+
 // Trims reports whether the policy has a condition, without which it trims nothing.
 func (p *Policy) Trims() bool {
-	return p.MaxAge != 0 || p.MaxMessages != 0 || p.MaxBytes != 0 || p.AckedByAll || len(p.AckedBy) != 0
+	return p.Limits() > 0 || p.AckedByAll || len(p.AckedBy) != 0
 }
 
 // Empty reports whether the policy has no effect.
@@ -339,6 +400,12 @@ func (p *Policy) Validate() error {
 		if given.duration < 0 || given.duration%time.Millisecond != 0 {
 			return Invalid(given.field, "must be whole milliseconds, and not negative; it is %v", given.duration)
 		}
+	}
+	if p.Exact && p.Partial {
+		return Invalid("exact", "excludes partial")
+	}
+	if p.Exact && !p.NeedsMatch() {
+		return Invalid("exact", `needs the id of a timeline as the prefix, which is not empty and does not end in "/"`)
 	}
 	if p.KeepHot > 0 && p.ArchiveAfter == 0 {
 		return Invalid("keep_hot", "needs archive_after")

@@ -13,11 +13,12 @@ import (
 // SetPolicy sets the retention policy for the timelines whose ids begin with the policy's prefix:
 // which messages the leader may trim, when it removes the cursors of inactive readers, when it
 // compacts superseded revision entries, and when it moves entries to the archive. It replaces the
-// previous policy of the same prefix. A policy without any condition removes that one.
+// whole previous policy of the same prefix. A policy without any condition removes that one.
+// [Client.TryPolicy] counts the messages that either change would remove.
 //
 // It is idempotent. Like [Client.UpdateTimeline], it can take effect late after a failed attempt.
 func (c *Client) SetPolicy(ctx context.Context, policy tidemark.Policy) error {
-	_, err := c.setPolicy(ctx, policy, false)
+	_, err := c.setPolicy(ctx, false, policy)
 	return err
 }
 
@@ -39,25 +40,60 @@ type PolicyTrial struct {
 	Messages uint64
 	// Truncated reports whether there is more to examine or to trim than was counted.
 	Truncated bool
+	// Losses has the 20 timelines that would lose the most, of those that the caller may list.
+	Losses []Loss
 }
 
-// TryPolicy returns what a policy would trim now. It changes nothing.
+// Loss is how many messages a timeline would lose.
+type Loss struct {
+	Timeline tidemark.TimelineID
+	Messages uint64
+}
+
+// TryPolicy returns what would be trimmed now if the policy were set, given the other policies. For
+// a policy without a condition, that is what a shorter prefix would trim after the removal. It
+// changes nothing.
 func (c *Client) TryPolicy(ctx context.Context, policy tidemark.Policy) (PolicyTrial, error) {
-	reply, err := c.setPolicy(ctx, policy, true)
-	return PolicyTrial{
+	return c.TryPolicies(ctx, policy)
+}
+
+// TryPolicies is [Client.TryPolicy] for several changes, which it counts together.
+func (c *Client) TryPolicies(
+	ctx context.Context, policy tidemark.Policy, more ...tidemark.Policy,
+) (PolicyTrial, error) {
+	reply, err := c.setPolicy(ctx, true, policy, more...)
+	trial := PolicyTrial{
 		Seen:      reply.GetTimelinesSeen(),
 		Trimmed:   reply.GetTimelinesTrimmed(),
 		Messages:  reply.GetMessagesTrimmed(),
 		Truncated: reply.GetTruncated(),
-	}, err
+	}
+	for _, loss := range reply.GetLosses() {
+		trial.Losses = append(trial.Losses, Loss{tidemark.TimelineID(loss.GetTimeline()), loss.GetMessages()})
+	}
+	return trial, err
 }
 
-func (c *Client) setPolicy(ctx context.Context, p tidemark.Policy, dryRun bool) (*pb.SetPolicyResponse, error) {
+func (c *Client) setPolicy(
+	ctx context.Context, dryRun bool, p tidemark.Policy, more ...tidemark.Policy,
+) (*pb.SetPolicyResponse, error) {
 	if err := p.Validate(); err != nil {
 		return nil, err
 	}
+	request := &pb.SetPolicyRequest{Policy: toPolicy(p), DryRun: dryRun}
+	for _, other := range more {
+		request.TogetherWith = append(request.TogetherWith, toPolicy(other))
+	}
+	kind := call{name: "SetPolicy", write: !dryRun, repeatable: true}
+	return ask(ctx, c, kind, pb.TimelineServiceClient.SetPolicy, request)
+}
+
+func toPolicy(p tidemark.Policy) *pb.Policy {
 	policy := &pb.Policy{
 		Prefix:                p.Prefix,
+		Exact:                 p.Exact,
+		Partial:               p.Partial,
+		FirstLimit:            p.FirstLimit,
 		MaxAge:                optionalDuration(p.MaxAge),
 		MaxMessages:           p.MaxMessages,
 		MaxBytes:              p.MaxBytes,
@@ -71,8 +107,7 @@ func (c *Client) setPolicy(ctx context.Context, p tidemark.Policy, dryRun bool) 
 	for _, reader := range p.AckedBy {
 		policy.AckedBy = append(policy.AckedBy, string(reader))
 	}
-	kind := call{name: "SetPolicy", write: !dryRun, repeatable: true}
-	return ask(ctx, c, kind, pb.TimelineServiceClient.SetPolicy, &pb.SetPolicyRequest{Policy: policy, DryRun: dryRun})
+	return policy
 }
 
 // Policies returns all retention policies, in byte order of their prefixes.
@@ -89,6 +124,9 @@ func (c *Client) Policies(ctx context.Context, consistency ...Consistency) ([]ti
 func policyOf(p *pb.Policy) tidemark.Policy {
 	policy := tidemark.Policy{
 		Prefix:                p.GetPrefix(),
+		Exact:                 p.GetExact(),
+		Partial:               p.GetPartial(),
+		FirstLimit:            p.GetFirstLimit(),
 		MaxAge:                durationOf(p.GetMaxAge()),
 		MaxMessages:           p.GetMaxMessages(),
 		MaxBytes:              p.GetMaxBytes(),

@@ -33,6 +33,10 @@ func testRealPolicies(t *testing.T) {
 	if trial, err := c.TryPolicy(ctx, policy); err != nil || trial.Seen != 2 || trial.Trimmed != 2 || trial.Messages != 40 {
 		t.Errorf("%+v, %v", trial, err)
 	}
+	trial, err := c.TryPolicies(ctx, policy, tidemark.Policy{Prefix: "conv/kept/", MaxMessages: 25})
+	if got := fmt.Sprint(trial.Messages, trial.Losses); err != nil || got != "25 [{conv/1 20} {conv/kept/1 5}]" {
+		t.Errorf("two policies together trim %s, %v", got, err)
+	}
 	if err := c.SetPolicy(ctx, tidemark.Policy{Prefix: "conv/kept/", MaxMessages: 1, AckedBy: []tidemark.ReaderID{"archive"}}); err != nil {
 		t.Fatal(err)
 	}

@@ -94,6 +94,7 @@ var (
 	someRecall = Revise{Draft: tidemark.Draft{Timeline: "conv/7", ID: "recall-1", ClientTime: tidemark.NoTime}, SeqID: 301, Expected: revisionNumber(2), Redact: true}
 	someForget = TrimChanges{First: 300}
 	someName   = NameCluster{tidemark.ClusterID{1, 15: 2}}
+	someExact  = SetPolicy{tidemark.Policy{Prefix: "a", MaxAge: 5, MaxMessages: 6, Exact: true, FirstLimit: true}}
 	someUpkeep = SetPolicy{tidemark.Policy{Prefix: "conv/", CursorMaxIdle: 90 * 24 * time.Hour, CompactRevisionsAfter: time.Hour}}
 	someLeave  = DeleteCursors{Cursors: []CursorName{{"conv/1", "bob#phone"}, {"conv/2", "bob#phone"}}, IdleSince: tidemark.NoTime}
 	someIdle   = DeleteCursors{Cursors: []CursorName{{"conv/1", "bob"}}, IdleSince: 1_700_000_000_000_000_001}
@@ -223,6 +224,7 @@ var golden = []struct {
 	{"revise-participant", participantRecall.Encode(), command{kind: kindRevise, revise: participantRecall}},
 	{"change-access-participants", participantGrant.Encode(),
 		command{kind: kindChangeAccess, changeAccess: &participantGrant}},
+	{"set-policy-exact", someExact.Encode(), command{kind: kindSetPolicy, setPolicy: someExact}},
 	{"set-policy-archive", someArchiving.Encode(), command{kind: kindSetPolicy, setPolicy: someArchiving}},
 	{"archive", someArchive.Encode(), command{kind: kindArchive, archive: &someArchive}},
 	{"thaw", someThaw.Encode(), command{kind: kindThaw, thaw: &someThaw}},

@@ -324,6 +324,8 @@ func (s *SetPolicy) fields(c *coder.Coder) {
 	coder.Number(c, 9, &p.CompactRevisionsAfter)
 	coder.Number(c, 10, &p.ArchiveAfter)
 	coder.Number(c, 11, &p.KeepHot)
+	coder.Flag(c, 12, &p.Exact)
+	coder.Flag(c, 13, &p.FirstLimit)
 }
 
 func (i *Import) fields(c *coder.Coder) {

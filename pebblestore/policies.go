@@ -3,6 +3,7 @@ package pebblestore
 import (
 	"encoding/binary"
 	"slices"
+	"sort"
 	"time"
 
 	"tidemark"
@@ -16,6 +17,8 @@ func appendPolicyKey(b []byte, prefix string) []byte {
 
 const (
 	flagAckedByAll byte = 1 << 0
+	flagExact      byte = 1 << 1
+	flagFirstLimit byte = 1 << 2
 	// policyVersion is the version of a policy that removes cursors or compacts revision entries.
 	policyVersion = 2
 	// archivingVersion is that of a policy that archives.
@@ -26,6 +29,12 @@ func appendPolicy(b []byte, p *tidemark.Policy) []byte {
 	var flags byte
 	if p.AckedByAll {
 		flags |= flagAckedByAll
+	}
+	if p.Exact {
+		flags |= flagExact
+	}
+	if p.FirstLimit {
+		flags |= flagFirstLimit
 	}
 	version := byte(recordVersion)
 	if p.CursorMaxIdle > 0 || p.CompactRevisionsAfter > 0 {
@@ -62,6 +71,7 @@ func decodePolicy(key, record []byte) (tidemark.Policy, error) {
 	flags := d.u8()
 	p := tidemark.Policy{
 		Prefix: string(key[1:]), AckedByAll: flags&flagAckedByAll != 0,
+		Exact: flags&flagExact != 0, FirstLimit: flags&flagFirstLimit != 0,
 		MaxAge: time.Duration(d.uvarint()), MaxMessages: d.uvarint(), MaxBytes: d.uvarint(), KeepAtLeast: d.uvarint(),
 	}
 	readers := d.uvarint()
@@ -74,7 +84,7 @@ func decodePolicy(key, record []byte) (tidemark.Policy, error) {
 	if version == archivingVersion {
 		p.ArchiveAfter, p.KeepHot = time.Duration(d.uvarint()), d.uvarint()
 	}
-	d.bad = d.bad || flags&^flagAckedByAll != 0
+	d.bad = d.bad || flags&^(flagAckedByAll|flagExact|flagFirstLimit) != 0
 	return p, d.finish(key)
 }
 
@@ -158,9 +168,12 @@ func (v *view) kept(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (fi
 	if !p.Trims() {
 		return h.First, nil
 	}
+	if p.FirstLimit && p.Limits() > 1 {
+		return v.keptByEach(h, p, now)
+	}
 	first = h.Last + 1
 	if newest := max(p.MaxMessages, p.KeepAtLeast); newest > 0 {
-		if first, err = v.newest(h, newest); err != nil {
+		if first, err = v.newestCounted(h, newest); err != nil {
 			return 0, err
 		}
 	}
@@ -186,8 +199,51 @@ func (v *view) kept(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (fi
 	return max(first, h.First), nil
 }
 
-// ackedTo returns the last message that all readers named by the policy have received. An idle participant keeps its
-// dialog, but holds as little back as a reader whose cursor the policy has removed.
+// keptByEach returns the first entry that the policy keeps under each of its limits alone.
+func (v *view) keptByEach(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (tidemark.SeqID, error) {
+	first, one := h.First, *p
+	limits := [...]tidemark.Policy{{MaxAge: p.MaxAge}, {MaxMessages: p.MaxMessages}, {MaxBytes: p.MaxBytes}}
+	for _, limit := range limits {
+		if limit.Limits() == 0 {
+			continue
+		}
+		one.MaxAge, one.MaxMessages, one.MaxBytes = limit.MaxAge, limit.MaxMessages, limit.MaxBytes
+		kept, err := v.kept(h, &one, now)
+		if err != nil {
+			return 0, err
+		}
+		first = max(first, kept)
+	}
+	return first, nil
+}
+
+// newestCounted is newest for the messages that are not silent. If the timeline has none, the silent ones count.
+func (v *view) newestCounted(h *tidemark.Head, count uint64) (tidemark.SeqID, error) {
+	at, err := v.newest(h, count)
+	if err != nil || at == h.First || at > h.Last {
+		return at, err
+	}
+	if aloud, err := v.aloudFrom(h, at); err != nil || aloud >= count {
+		return at, err
+	}
+	switch all, err := v.aloudFrom(h, h.First); {
+	case err != nil || all == 0:
+		return at, err
+	case all < count:
+		return v.newest(h, h.Entries())
+	}
+	fewer := sort.Search(int(at-h.First), func(i int) bool {
+		var aloud uint64
+		if err == nil {
+			aloud, err = v.aloudFrom(h, h.First+tidemark.SeqID(i))
+		}
+		return aloud < count
+	})
+	return h.First + tidemark.SeqID(fewer-1), err
+}
+
+// ackedTo returns the last message that all readers named by the policy have received. An idle reader holds nothing
+// back: the policy removes its cursor, unless that is a participant's dialog.
 func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) (acked tidemark.SeqID, err error) {
 	acked = h.Last
 	// A late joiner waits for no history, but has not received it either. Somebody must have.
@@ -215,7 +271,7 @@ func (v *view) ackedTo(h *tidemark.Head, p *tidemark.Policy, now tidemark.Time) 
 		}
 	}
 	err = v.waiters(h, func(w waiter) bool {
-		if w.lasting && isIdle != nil && isIdle(w) {
+		if isIdle != nil && isIdle(w) {
 			return true
 		}
 		received = max(received, w.Delivered)

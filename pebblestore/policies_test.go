@@ -23,9 +23,16 @@ func allowed(p *tidemark.Policy, messages []tidemark.Message, i int, cursors map
 	}
 	m := &messages[i]
 	ok := p.Trims() && newer >= p.KeepAtLeast
-	ok = ok && (p.MaxAge == 0 || m.ServerTime < now-tidemark.Time(p.MaxAge))
-	ok = ok && (p.MaxMessages == 0 || newer >= p.MaxMessages)
-	ok = ok && (p.MaxBytes == 0 || bytes >= p.MaxBytes)
+	reached := 0
+	for _, beyond := range []bool{
+		p.MaxAge > 0 && m.ServerTime < now-tidemark.Time(p.MaxAge),
+		p.MaxMessages > 0 && newer >= p.MaxMessages, p.MaxBytes > 0 && bytes >= p.MaxBytes,
+	} {
+		if beyond {
+			reached++
+		}
+	}
+	ok = ok && (reached == p.Limits() || (p.FirstLimit && reached > 0))
 	for _, reader := range p.AckedBy {
 		ok = ok && cursors[reader] >= m.SeqID
 	}
@@ -98,7 +105,7 @@ func TestTrimPoint(t *testing.T) {
 			if given() {
 				p.KeepAtLeast = random.Uint64N(35)
 			}
-			p.AckedByAll = given()
+			p.AckedByAll, p.FirstLimit = given(), given()
 			if given() {
 				p.AckedBy = []tidemark.ReaderID{"reader0"}
 			}

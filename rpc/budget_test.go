@@ -119,7 +119,7 @@ func (c *largeCluster) fill() {
 				}
 			}
 			for i := worker; i < tidemark.MaxPolicies; i += 8 {
-				policy := &pb.Policy{Prefix: long(fmt.Sprintf("never/%d/", i), tidemark.MaxTimelineIDBytes)}
+				policy := &pb.Policy{Prefix: long(fmt.Sprintf("never/%d/", i), tidemark.MaxTimelineIDBytes), Exact: true}
 				for reader := range tidemark.MaxPolicyReaders {
 					policy.AckedBy = append(policy.AckedBy, long(fmt.Sprint(reader, "-"), tidemark.MaxReaderIDBytes))
 				}

@@ -17,16 +17,32 @@ func (s *Server) SetPolicy(
 	ctx context.Context, req *tidemarkv1.SetPolicyRequest,
 ) (*tidemarkv1.SetPolicyResponse, error) {
 	if req.GetDryRun() {
-		return read(ctx, s, req, parsePolicy, (*service.Service).TryPolicy, toPolicyTrial)
+		return read(ctx, s, req, parsePolicyChanges, (*service.Service).TryPolicies, toPolicyTrial)
 	}
-	return write(ctx, s, req, parsePolicy, (*service.Service).SetPolicy, toSetPolicyResponse,
+	return write(ctx, s, req, parseSetPolicy, (*service.Service).SetPolicy, toSetPolicyResponse,
 		(*leaderConnection).SetPolicy)
 }
 
-func parsePolicy(req *tidemarkv1.SetPolicyRequest) (p tidemark.Policy, err error) {
-	given := req.GetPolicy()
+func parseSetPolicy(req *tidemarkv1.SetPolicyRequest) (tidemark.Policy, error) {
+	if len(req.GetTogetherWith()) > 0 {
+		return tidemark.Policy{}, tidemark.Invalid("together_with", "needs dry_run; set each policy by its own call")
+	}
+	return parsePolicy("policy", req.GetPolicy())
+}
+
+func parsePolicyChanges(req *tidemarkv1.SetPolicyRequest) ([]tidemark.Policy, error) {
+	changes := make([]tidemark.Policy, 1+len(req.GetTogetherWith()))
+	var err error
+	changes[0], err = parsePolicy("policy", req.GetPolicy())
+	for i := 1; i < len(changes) && err == nil; i++ {
+		changes[i], err = parsePolicy("together_with", req.GetTogetherWith()[i-1])
+	}
+	return changes, err
+}
+
+func parsePolicy(field string, given *tidemarkv1.Policy) (p tidemark.Policy, err error) {
 	if given == nil {
-		return p, tidemark.Invalid("policy", "must be given")
+		return p, tidemark.Invalid(field, "must be given")
 	}
 	for _, duration := range []struct {
 		field string
@@ -38,11 +54,12 @@ func parsePolicy(req *tidemarkv1.SetPolicyRequest) (p tidemark.Policy, err error
 		{"compact_revisions_after", given.GetCompactRevisionsAfter(), &p.CompactRevisionsAfter},
 		{"archive_after", given.GetArchiveAfter(), &p.ArchiveAfter},
 	} {
-		if *duration.to, err = parseDuration("policy."+duration.field, duration.given); err != nil {
+		if *duration.to, err = parseDuration(field+"."+duration.field, duration.given); err != nil {
 			return p, err
 		}
 	}
 	p.Prefix = given.GetPrefix()
+	p.Exact, p.Partial, p.FirstLimit = given.GetExact(), given.GetPartial(), given.GetFirstLimit()
 	p.MaxMessages = given.GetMaxMessages()
 	p.MaxBytes = given.GetMaxBytes()
 	p.KeepAtLeast = given.GetKeepAtLeast()
@@ -59,11 +76,16 @@ func toSetPolicyResponse(w service.Written[fsm.SetPolicyResult]) *tidemarkv1.Set
 }
 
 func toPolicyTrial(trial service.PolicyTrial) *tidemarkv1.SetPolicyResponse {
-	return &tidemarkv1.SetPolicyResponse{
+	reply := &tidemarkv1.SetPolicyResponse{
 		TimelinesSeen: trial.TimelinesSeen, TimelinesTrimmed: trial.TimelinesTrimmed,
 		MessagesTrimmed: trial.MessagesTrimmed,
 		Truncated:       trial.Truncated, Position: trial.Position.Token(),
 	}
+	for _, loss := range trial.Losses {
+		reply.Losses = append(reply.Losses,
+			&tidemarkv1.TimelineLoss{Timeline: string(loss.Timeline), Messages: loss.Messages})
+	}
+	return reply
 }
 
 // ListPolicies implements tidemarkv1.TimelineServiceServer.
@@ -89,6 +111,7 @@ func toPolicy(p *tidemark.Policy) *tidemarkv1.Policy {
 	converted := &tidemarkv1.Policy{
 		Prefix: p.Prefix, MaxMessages: p.MaxMessages, MaxBytes: p.MaxBytes, AckedByAll: p.AckedByAll,
 		KeepAtLeast: p.KeepAtLeast, KeepHot: p.KeepHot,
+		Exact: p.Exact, Partial: p.NeedsMatch() && !p.Exact, FirstLimit: p.FirstLimit,
 	}
 	if p.MaxAge > 0 {
 		converted.MaxAge = durationpb.New(p.MaxAge)

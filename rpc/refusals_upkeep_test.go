@@ -59,10 +59,10 @@ var upkeepRefusals = []refusal{
 	{"count timelines page", &pb.ListTimelinesRequest{CountOnly: true, PageToken: "x"}, "page_token", "count_only"},
 
 	{
-		"policy", &pb.SetPolicyRequest{Policy: &pb.Policy{Prefix: text(256), MaxMessages: 1, AckedBy: manyNames(16)}},
+		"policy", &pb.SetPolicyRequest{Policy: &pb.Policy{Prefix: text(256), Partial: true, MaxMessages: 1, AckedBy: manyNames(16)}},
 		"", "",
 	},
-	{"policy dry", &pb.SetPolicyRequest{Policy: &pb.Policy{Prefix: "t", MaxMessages: 1}, DryRun: true}, "", ""},
+	{"policy dry", &pb.SetPolicyRequest{Policy: &pb.Policy{Prefix: "t", Exact: true, MaxMessages: 1}, DryRun: true}, "", ""},
 	{"changes", &pb.ChangesRequest{Prefix: text(256)}, "", ""},
 	{
 		"changes from",

@@ -132,7 +132,7 @@ func testHiddenInboxesAndPolicies(t *testing.T) {
 	}
 	for prefix, allowed := range map[string]bool{"conv/1": true, "conv/": false, "conv/b": false, "conv": false,
 		"": false} {
-		policy := &pb.SetPolicyRequest{Policy: &pb.Policy{Prefix: prefix, MaxMessages: 99}}
+		policy := &pb.SetPolicyRequest{Policy: &pb.Policy{Prefix: prefix, Partial: true, MaxMessages: 99}}
 		if _, err := api.SetPolicy(ctx, policy); err == nil != allowed {
 			t.Errorf("a policy for %q: %v", prefix, err)
 		}

@@ -178,7 +178,7 @@ func TestBuildFromARealArchive(t *testing.T) {
 		Archive: archive.Config{Bucket: bucket, Grace: time.Hour, CacheBytes: 1}, Round: 50 * time.Millisecond,
 	})
 	w.history("c", append(spread(9*day, 30), spread(day, 2)...)...)
-	check(w.SetPolicy(w.ctx, tidemark.Policy{Prefix: "c", ArchiveAfter: 2 * day, KeepHot: 1}))
+	check(w.SetPolicy(w.ctx, tidemark.Policy{Prefix: "c", Partial: true, ArchiveAfter: 2 * day, KeepHot: 1}))
 	eventually(t, "a run is archived", func() bool { return must(w.cluster.Leader().Archive.Status()).Moved > 0 })
 	bucket.Set(buckettest.Damage, buckettest.Get)
 	s := w.open(w.windowOf(3 * day))

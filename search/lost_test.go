@@ -24,7 +24,7 @@ func TestLostEntryRebuildsTheIndex(t *testing.T) {
 	w.expect(s, words("secret"), "c:1")
 	must(w.Redact(w.ctx, "c", 1))
 	w.say("c", "hot")
-	check(w.SetPolicy(w.ctx, tidemark.Policy{Prefix: "c", ArchiveAfter: time.Second, KeepHot: 1}))
+	check(w.SetPolicy(w.ctx, tidemark.Policy{Prefix: "c", Partial: true, ArchiveAfter: time.Second, KeepHot: 1}))
 	cold := w.cluster.Leader().Archive
 	eventually(t, "the redaction is archived", func() bool { return must(cold.Status()).State.Entries == 2 })
 	page, _, err := cold.Verify(w.ctx, "", storequery.RunPosition{})

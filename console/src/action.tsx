@@ -17,6 +17,8 @@ export interface Action {
   /** What the fields hold at first. */
   values?: Params;
   command(values: Params): string;
+  /** Returns what the operator must confirm once more before the action runs, or "". */
+  check?(signal: AbortSignal, values: Params): Promise<string>;
   /** Returns the report, and may say how far it is meanwhile. It is absent if only the command line can do it. */
   run?(signal: AbortSignal, values: Params, say: (progress: string) => void): Promise<string>;
 }
@@ -46,6 +48,7 @@ export function Dialog({ action, closed }: { action: Action; closed: () => void 
   const [controller] = useState(() => new AbortController());
   const [values, setValues] = useState(action.values ?? {});
   const [report, setReport] = useState<{ tone: Tone; text: string }>();
+  const [warned, setWarned] = useState<Params>();
   const [running, done] = [report?.tone === "", report?.tone === "good"];
   useLayoutEffect(() => dialog.current!.showModal(), []);
   useEffect(() => () => controller.abort(), []);
@@ -55,6 +58,12 @@ export function Dialog({ action, closed }: { action: Action; closed: () => void 
     const say = (text: string) => setReport({ tone: "", text: `${text} Closing this does not undo what was sent.` });
     say("Waiting for the cluster.");
     try {
+      // Any input makes new values, which are checked again.
+      const danger = warned === values ? "" : await action.check?.(controller.signal, values);
+      if (danger) {
+        setWarned(values);
+        return setReport({ tone: "warn", text: `${danger} Nothing is changed yet. Confirm again to go on.` });
+      }
       setReport({ tone: "good", text: await action.run!(controller.signal, values, say) });
     } catch (error) {
       setReport({ tone: "bad", text: reportOf(error as Error) });

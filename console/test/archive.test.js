@@ -42,7 +42,7 @@ test("a policy that archives is set, and the page shows the result", async (t) =
 test("editing a policy drops nothing", async (t) => {
   const all = {
     prefix: "room/", max_age: "7776000s", max_bytes: "1000000", acked_by: ["bob"], cursor_max_idle: "1.500s",
-    archive_after: "2592000s", keep_hot: "50",
+    archive_after: "2592000s", keep_hot: "50", first_limit: true,
   };
   await world.call("TimelineService/SetPolicy", { policy: all });
   const [tab, old] = [await open(t), await policyOf("room/")];

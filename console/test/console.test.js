@@ -324,12 +324,20 @@ test("timelines are paged, read both ways and tailed, and their text is never HT
 test("policies, grants and keys are changed, and the trail proves it", async (t) => {
   const tab = await open(t);
   await tab.go("policies", /conv\//);
-  const policy = { Prefix: "conv/long", "and beyond the newest so many messages": "50" };
-  await tab.act("Try a policy", policy, /set conv\/long --max-messages=50 --dry-run/, /would trim \d messages in 1/);
-  const aged = (age) => ({ Prefix: "conv/long", "Trim what is older than, in hours": age });
+  const match = "A prefix that does not end in / matches";
+  const one = { Prefix: "conv/long", [match]: "only the timeline with this id" };
+  const policy = { ...one, "Trim what is beyond the newest so many messages": "50" };
+  await tab.act("Try a policy", policy, /long --exact --max-messages=50 --dry-run/, /would trim \d messages in 1/);
+  await tab.click("Set a policy");
+  await tab.fill(policy);
+  await tab.click("Confirm");
+  await tab.shows(/would trim \d messages in 1 of 1 timeline: conv\/long .*Confirm again/, "dialog");
+  await tab.click("Close");
+  assert.equal((await world.call("TimelineService/ListPolicies")).policies.length, 1);
+  const aged = (age) => ({ ...one, "Trim what is older than, in hours": age });
   await tab.act("Try a policy", aged("1d12h"), /--max-age=1d12h --dry-run/, /would trim 0 messages/);
   await tab.act("Try a policy", aged("30 days"), /--dry-run/, /^Failed.*30 days is not a number of hours/);
-  const quoted = { Prefix: "it's; x", "Trim what is older than, in hours": "48" };
+  const quoted = { Prefix: "it's; x", [match]: "every id that begins so", "Trim what is older than, in hours": "48" };
   await tab.act("Set a policy", quoted, /'it'\\''s; x'/, /is set/);
   await tab.shows(/older than 2 d/);
   await tab.act("Remove: Remove the policy of it's; x", {}, /policy remove/, /is removed/);

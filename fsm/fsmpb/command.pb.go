@@ -1816,8 +1816,11 @@ type SetPolicy struct {
 	CursorMaxIdle         uint64 `protobuf:"varint,8,opt,name=cursor_max_idle,json=cursorMaxIdle,proto3" json:"cursor_max_idle,omitempty"`
 	CompactRevisionsAfter uint64 `protobuf:"varint,9,opt,name=compact_revisions_after,json=compactRevisionsAfter,proto3" json:"compact_revisions_after,omitempty"`
 	// In nanoseconds. 0 means never.
-	ArchiveAfter  uint64 `protobuf:"varint,10,opt,name=archive_after,json=archiveAfter,proto3" json:"archive_after,omitempty"`
-	KeepHot       uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
+	ArchiveAfter uint64 `protobuf:"varint,10,opt,name=archive_after,json=archiveAfter,proto3" json:"archive_after,omitempty"`
+	KeepHot      uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
+	// Both need feature level 22.
+	Exact         bool `protobuf:"varint,12,opt,name=exact,proto3" json:"exact,omitempty"`
+	FirstLimit    bool `protobuf:"varint,13,opt,name=first_limit,json=firstLimit,proto3" json:"first_limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1927,6 +1930,20 @@ func (x *SetPolicy) GetKeepHot() uint64 {
 		return x.KeepHot
 	}
 	return 0
+}
+
+func (x *SetPolicy) GetExact() bool {
+	if x != nil {
+		return x.Exact
+	}
+	return false
+}
+
+func (x *SetPolicy) GetFirstLimit() bool {
+	if x != nil {
+		return x.FirstLimit
+	}
+	return false
 }
 
 // Import appends messages of an older history to a timeline, with their original SeqIds and server
@@ -4628,7 +4645,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0eUpdateTimeline\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12,\n" +
 	"\x03set\x18\x02 \x03(\v2\x1a.tidemark.fsm.v1.AttributeR\x03set\x12\x16\n" +
-	"\x06remove\x18\x03 \x03(\fR\x06remove\"\xfd\x02\n" +
+	"\x06remove\x18\x03 \x03(\fR\x06remove\"\xb4\x03\n" +
 	"\tSetPolicy\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\fR\x06prefix\x12\x17\n" +
 	"\amax_age\x18\x02 \x01(\x04R\x06maxAge\x12!\n" +
@@ -4642,7 +4659,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x17compact_revisions_after\x18\t \x01(\x04R\x15compactRevisionsAfter\x12#\n" +
 	"\rarchive_after\x18\n" +
 	" \x01(\x04R\farchiveAfter\x12\x19\n" +
-	"\bkeep_hot\x18\v \x01(\x04R\akeepHot\"\xc7\x01\n" +
+	"\bkeep_hot\x18\v \x01(\x04R\akeepHot\x12\x14\n" +
+	"\x05exact\x18\f \x01(\bR\x05exact\x12\x1f\n" +
+	"\vfirst_limit\x18\r \x01(\bR\n" +
+	"firstLimit\"\xc7\x01\n" +
 	"\x06Import\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +

@@ -329,7 +329,7 @@ func TestFullDisksEverywhere(t *testing.T) {
 		t.Errorf("read: %s", out)
 	}
 	c.cli("", "delete", "old", "--yes")
-	c.cli("", "policy", "set", "note", "--max-messages", "1")
+	c.cli("", "policy", "set", "note", "--partial", "--max-messages", "1", "--yes")
 	for _, remove := range removals {
 		remove()
 	}

@@ -70,7 +70,7 @@ func (c *testCluster) removeTexts() (removed []string, kept string) {
 			return nil
 		})
 	}
-	c.cli("", "update", "conv/expired", "--lifetime", "1s")
+	c.cli("", "update", "conv/expired", "--lifetime", "1s", "--yes")
 	eventually(c.t, patience, func() error {
 		if out := c.cli("", "read", "conv/expired"); !strings.Contains(out, "No messages") {
 			return fmt.Errorf("the message has not expired: %s", out)

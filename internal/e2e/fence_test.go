@@ -100,7 +100,7 @@ func TestAnOldSiteStopsAfterEveryAdviceWasFollowed(t *testing.T) {
 		fmt.Fprintf(&history, `{"timeline":"conv/a","message_id":"m%d","sender":"admin","body":"old %[1]d"}`+"\n", i)
 	}
 	s.cli(history.String(), "import", "-")
-	s.cli("", "policy", "set", "conv/a", "--archive-after", "1s", "--keep-hot", "5")
+	s.cli("", "policy", "set", "conv/a", "--partial", "--archive-after", "1s", "--keep-hot", "5")
 	s.cli("", "append", "conv/gone", "deleted at the new site")
 	s.cli("", "append", "conv/same", "unchanged")
 	eventually(t, patience, func() error {

@@ -208,7 +208,7 @@ func mixture(c *testCluster) {
 	c.cli("", "ack", "mixed/1", "--reader", "bob#phone", "--read", "4", "--floor", "2")
 	c.cli("", "ack", "mixed/inbox/bob", "--reader", "bob", "--delivered", "3")
 	c.cli("", "update", "mixed/1", "--set", "topic=tides")
-	c.cli("", "policy", "set", "mixed/", "--max-messages", "1000")
+	c.cli("", "policy", "set", "mixed/", "--max-messages", "1000", "--yes")
 	c.cli("", "append", "mixed/gone", "x")
 	c.cli("", "delete", "mixed/gone", "--yes")
 }

@@ -6,7 +6,7 @@ import "tidemark"
 func PolicyOf(policies []tidemark.Policy, id tidemark.TimelineID) (longest *tidemark.Policy) {
 	for i := range policies {
 		p := &policies[i]
-		if id.SelectedBy(p.Prefix) && (longest == nil || len(p.Prefix) > len(longest.Prefix)) {
+		if p.Matches(id) && (longest == nil || len(p.Prefix) > len(longest.Prefix)) {
 			longest = p
 		}
 	}

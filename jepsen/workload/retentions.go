@@ -62,7 +62,7 @@ func (t *Thread) setPolicies(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, t.Patience)
 	defer cancel()
 	kept := tidemark.Policy{Prefix: keptPrefix, MaxMessages: keptMessages}
-	young := tidemark.Policy{Prefix: youngTimeline, MaxAge: 24 * time.Hour}
+	young := tidemark.Policy{Prefix: youngTimeline, Partial: true, MaxAge: 24 * time.Hour}
 	if t.Archiving {
 		kept, young = archiving(kept), archiving(young)
 	}

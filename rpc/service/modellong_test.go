@@ -30,8 +30,8 @@ func TestArchiveChangesNoAnswerInLongHistories(t *testing.T) {
 func (m *model) runLong() {
 	for _, policy := range []*pb.Policy{
 		{Prefix: "conv/"},
-		{Prefix: "conv/c", MaxAge: durationpb.New(longMaxAge)},
-		{Prefix: "conv/d", MaxMessages: 1300},
+		{Prefix: "conv/c", Exact: true, MaxAge: durationpb.New(longMaxAge)},
+		{Prefix: "conv/d", Exact: true, MaxMessages: 1300},
 	} {
 		m.setArchiving(policy, settling+archiveAfter, 1+m.Uint64N(5))
 	}

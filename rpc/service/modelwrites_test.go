@@ -238,10 +238,10 @@ func (m *model) retain() {
 	}
 	policy := pick(m, &pb.Policy{MaxMessages: h.Count*2/3 + 1}, &pb.Policy{MaxBytes: h.Bytes*2/3 + 1},
 		&pb.Policy{AckedBy: []string{"alice"}, KeepAtLeast: h.Count / 2})
-	policy.Prefix = h.Timeline
+	policy.Prefix, policy.Exact = h.Timeline, true
 	m.setPolicy(policy)
 	time.Sleep(settling)
-	m.setPolicy(&pb.Policy{Prefix: h.Timeline})
+	m.setPolicy(&pb.Policy{Prefix: h.Timeline, Exact: true})
 }
 
 func (m *model) deleteTimeline() {

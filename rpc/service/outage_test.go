@@ -176,7 +176,7 @@ func (o *outage) coldCalls() []func() (string, error) {
 			}
 		}),
 		call("a dry run", func() error {
-			policy := &pb.Policy{Prefix: id, MaxBytes: 1}
+			policy := &pb.Policy{Prefix: id, Exact: true, MaxBytes: 1}
 			return errOf(o.SetPolicy(ctx, &pb.SetPolicyRequest{Policy: policy, DryRun: true}))
 		}),
 		call("Append", func() error { return errOf(o.Append(ctx, message(id, 1))) }),

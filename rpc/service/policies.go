@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,8 +9,6 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/query"
-	"tidemark/internal/raftlog"
 )
 
 // SetPolicy replaces the retention policy of its prefix.
@@ -29,6 +26,9 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 	if p.ArchiveAfter > 0 {
 		level = fsm.LevelArchive
 	}
+	if p.Exact || p.FirstLimit {
+		level = fsm.LevelViews
+	}
 	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
@@ -37,6 +37,10 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 			return Written[fsm.SetPolicyResult]{}, tidemark.Invalid("policy.archive_after",
 				"needs an archive: start every node with --archive")
 		}
+		p, err := s.admitPolicy(ctx, p)
+		if err != nil {
+			return Written[fsm.SetPolicyResult]{}, err
+		}
 		w, err := proposeAct[fsm.SetPolicyResult](ctx, s.trail, fsm.SetPolicy{Policy: p}.Encode(), "policy.set",
 			describePolicy(&p))
 		if err == nil {
@@ -44,6 +48,48 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 		}
 		return w, err
 	})
+}
+
+// admitPolicy returns the policy to store. It reads the stored policies only if the result depends on them.
+func (s *Service) admitPolicy(ctx context.Context, p tidemark.Policy) (tidemark.Policy, error) {
+	if admitted, err := resolvePolicy(p, nil); err == nil {
+		return admitted, nil
+	}
+	// A new leader may not have applied the last change yet.
+	if _, err := s.gate.await(ctx, &Consistency{}); err != nil {
+		return p, err
+	}
+	stored, _, err := s.store.Policies()
+	if err != nil {
+		return p, err
+	}
+	p, err = resolvePolicy(p, stored)
+	return p, Within("policy", err)
+}
+
+// resolvePolicy gives a policy the kind of match of the stored one that it replaces. It refuses a policy that can mean
+// two things or that matches nothing, unless that policy is stored already.
+func resolvePolicy(given tidemark.Policy, stored []tidemark.Policy) (tidemark.Policy, error) {
+	var old *tidemark.Policy
+	if i := slices.IndexFunc(stored, func(p tidemark.Policy) bool { return p.Prefix == given.Prefix }); i >= 0 {
+		old = &stored[i]
+	}
+	p := given.Replacing(old)
+	switch {
+	case p.Empty() || (old != nil && p.Equal(*old)):
+		return p, nil
+	case strings.HasPrefix(p.Prefix, tidemark.HooksPrefix):
+		return p, tidemark.Invalid("prefix", "must not begin with %q: hooks trim their own state, and no policy does",
+			tidemark.HooksPrefix)
+	case old == nil && p.Partial && !given.Partial:
+		return p, tidemark.Invalid("prefix", `%q does not end in "/": set exact (--exact) for that one timeline, `+
+			"or partial (--partial) for every id that begins with it", p.Prefix)
+	case p.Limits() > 1 && !p.FirstLimit:
+		return p, tidemark.Invalid("first_limit", "must be set (--first-limit) with more than one of max_age, "+
+			"max_messages and max_bytes, so that the first limit reached counts; to keep the newest messages "+
+			"beyond a limit, give keep_at_least (--keep-at-least) in place of max_messages")
+	}
+	return p, nil
 }
 
 // describePolicy returns the prefix and the conditions of a policy, with the names of the flags that set them.
@@ -55,6 +101,9 @@ func describePolicy(p *tidemark.Policy) string {
 			conditions = append(conditions, fmt.Sprintf(format, values...))
 		}
 	}
+	add(p.Exact, "exact")
+	add(p.Partial && !p.Empty(), "partial")
+	add(p.FirstLimit, "first-limit")
 	add(p.MaxAge != 0, "max-age %s", short(p.MaxAge))
 	add(p.MaxMessages != 0, "max-messages %d", p.MaxMessages)
 	add(p.MaxBytes != 0, "max-bytes %d", p.MaxBytes)
@@ -69,59 +118,6 @@ func describePolicy(p *tidemark.Policy) string {
 	}
 	add(p.Empty() && p.KeepAtLeast == 0, "no policy")
 	return fmt.Sprintf("prefix %q with %s", p.Prefix, strings.Join(conditions, ", "))
-}
-
-// PolicyTrial is what a policy would trim now.
-type PolicyTrial struct {
-	TimelinesSeen, TimelinesTrimmed uint64
-	MessagesTrimmed                 uint64
-	// Truncated says that there is more than was looked at.
-	Truncated bool
-	Shown
-}
-
-// maxTried bounds the timelines that TryPolicy looks at.
-const maxTried = 10_000
-
-// errEnough ends a walk over timelines.
-var errEnough = errors.New("that is enough")
-
-// TryPolicy counts what a policy would trim, and changes nothing.
-func (s *Service) TryPolicy(ctx context.Context, p tidemark.Policy) (trial PolicyTrial, err error) {
-	if err := Within("policy", p.Validate()); err != nil {
-		return trial, err
-	}
-	if _, _, err := s.guard.awaitAllowed(ctx, &Consistency{}, setsPolicy(p.Prefix)); err != nil {
-		return trial, err
-	}
-	// One time for all timelines: a wait for the archive must not age those that come after it.
-	now := tidemark.Time(s.node.Now().UnixNano())
-	err = query.EachTimeline(s.store, p.Prefix, func(id tidemark.TimelineID) error {
-		if !id.SelectedBy(p.Prefix) {
-			return nil
-		}
-		if trial.TimelinesSeen == maxTried {
-			trial.Truncated = true
-			return errEnough
-		}
-		trial.TimelinesSeen++
-		point, err := s.guard.history.reads(ctx).TrimPoint(id, &p, now)
-		if errors.Is(err, tidemark.ErrTimelineNotFound) {
-			return nil
-		}
-		if point.Messages > 0 {
-			trial.TimelinesTrimmed++
-			trial.MessagesTrimmed += point.Messages
-			trial.Truncated = trial.Truncated || p.MaxBytes > 0 &&
-				point.First == point.Head.First+raftlog.MaxTrimMessages
-		}
-		return errors.Join(err, ctx.Err())
-	})
-	if err != nil && !errors.Is(err, errEnough) {
-		return trial, err
-	}
-	trial.Shown = s.gate.shown(&Consistency{}, s.store.Applied().Index, 0)
-	return trial, nil
 }
 
 // PolicyList is the answer of ListPolicies.

@@ -15,12 +15,10 @@ import (
 func TestADryRunJudgesAllTimelinesAtOneTime(t *testing.T) {
 	bubble.Subtest(t, "a slow archive", func(t *testing.T) {
 		o := startOutage(t, 1, nil)
-		for n := 1; n <= 2; n++ {
-			must(o.Append(o.ctx, message(cold(1), n)))(t)
-		}
+		must(o.Append(o.ctx, message(cold(1), 1)))(t) // The limit of bytes keeps a single message.
 		reads := o.bucket.Count(buckettest.Get)
 		o.slow(900 * time.Millisecond)
-		policy := &pb.Policy{Prefix: "cold/", MaxAge: durationpb.New(500 * time.Millisecond), MaxBytes: 1}
+		policy := &pb.Policy{Prefix: "cold/", MaxAge: durationpb.New(500 * time.Millisecond), MaxBytes: 1, FirstLimit: true}
 		trial := must(o.SetPolicy(o.ctx, &pb.SetPolicyRequest{Policy: policy, DryRun: true}))(t)
 		if o.bucket.Count(buckettest.Get) == reads {
 			t.Fatal("the dry run did not wait for the archive")

@@ -9581,13 +9581,14 @@ func (x *TrimResponse) GetPosition() []byte {
 	return nil
 }
 
-// Policy lets messages go for which every condition that is given allows it. Without any
-// condition nothing goes. Conditions count messages, not entries: revision entries, and entries
-// of inboxes whose message is gone, go with the message before them. Of several policies the one
-// with the longest prefix holds, alone.
+// Policy says which messages are trimmed. max_age, max_messages and max_bytes are upper limits. acked_by_all, acked_by
+// and keep_at_least protect messages from every limit. Without a limit, what the readers have delivered is trimmed.
+// Counts leave out silent messages, unless a timeline has no others. Revision entries, and entries of inboxes whose
+// message is gone, go with the message before them. Of several policies, only the one with the longest prefix applies.
 type Policy struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// What ids of timelines start with; empty for all.
+	// What the ids of the timelines begin with; empty for all. A new prefix that does not end in "/" needs exact or
+	// partial. No policy applies below "hooks/", and only a prefix that begins with "settings/" applies there.
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
 	// Allows messages that are older, by server time and the cluster clock. In whole milliseconds.
 	MaxAge *durationpb.Duration `protobuf:"bytes,2,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
@@ -9612,7 +9613,15 @@ type Policy struct {
 	// is recognised only if it has the client_time of its message. It needs feature level 14, and nodes with an archive.
 	ArchiveAfter *durationpb.Duration `protobuf:"bytes,10,opt,name=archive_after,json=archiveAfter,proto3" json:"archive_after,omitempty"`
 	// The newest so many messages stay out of the archive; 0 is 20. It needs archive_after.
-	KeepHot       uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
+	KeepHot uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
+	// The policy applies only to the timeline whose id is the prefix. It needs feature level 22.
+	Exact bool `protobuf:"varint,12,opt,name=exact,proto3" json:"exact,omitempty"`
+	// The prefix may end inside a part of an id, as "room-" does. Without exact and partial, a policy keeps the kind of
+	// match of the one that it replaces.
+	Partial bool `protobuf:"varint,13,opt,name=partial,proto3" json:"partial,omitempty"`
+	// A message is trimmed once it is beyond any one limit. A new policy with several limits must set it. A stored
+	// policy without it trims only what is beyond all its limits. It needs feature level 22.
+	FirstLimit    bool `protobuf:"varint,14,opt,name=first_limit,json=firstLimit,proto3" json:"first_limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9724,13 +9733,35 @@ func (x *Policy) GetKeepHot() uint64 {
 	return 0
 }
 
+func (x *Policy) GetExact() bool {
+	if x != nil {
+		return x.Exact
+	}
+	return false
+}
+
+func (x *Policy) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
+}
+
+func (x *Policy) GetFirstLimit() bool {
+	if x != nil {
+		return x.FirstLimit
+	}
+	return false
+}
+
 type SetPolicyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Takes the place of that of the prefix; without a condition it takes it away. There are
-	// at most 256.
+	// Replaces the whole policy of its prefix. A policy without a condition removes that one. A cluster has at most 256.
 	Policy *Policy `protobuf:"bytes,1,opt,name=policy,proto3" json:"policy,omitempty"`
-	// Changes nothing, and answers what this policy would trim now, whatever other policies say.
-	DryRun        bool `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// Changes nothing, and answers what would be trimmed now after this change, given the other policies.
+	DryRun bool `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// Only for a dry run: more changes of policies, which are counted together with the first.
+	TogetherWith  []*Policy `protobuf:"bytes,3,rep,name=together_with,json=togetherWith,proto3" json:"together_with,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9779,6 +9810,13 @@ func (x *SetPolicyRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *SetPolicyRequest) GetTogetherWith() []*Policy {
+	if x != nil {
+		return x.TogetherWith
+	}
+	return nil
+}
+
 type SetPolicyResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Only of a dry run, which looks at what is trimmed alone: of the timelines with the
@@ -9789,7 +9827,9 @@ type SetPolicyResponse struct {
 	MessagesTrimmed  uint64 `protobuf:"varint,3,opt,name=messages_trimmed,json=messagesTrimmed,proto3" json:"messages_trimmed,omitempty"`
 	Position         []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
 	// Only of a dry run: there are more timelines, or more messages to trim, than were looked at.
-	Truncated     bool `protobuf:"varint,5,opt,name=truncated,proto3" json:"truncated,omitempty"`
+	Truncated bool `protobuf:"varint,5,opt,name=truncated,proto3" json:"truncated,omitempty"`
+	// Only of a dry run: the 20 timelines that would lose the most messages, of those that the caller may list.
+	Losses        []*TimelineLoss `protobuf:"bytes,6,rep,name=losses,proto3" json:"losses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9859,6 +9899,66 @@ func (x *SetPolicyResponse) GetTruncated() bool {
 	return false
 }
 
+func (x *SetPolicyResponse) GetLosses() []*TimelineLoss {
+	if x != nil {
+		return x.Losses
+	}
+	return nil
+}
+
+// TimelineLoss is what one timeline would lose.
+type TimelineLoss struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Timeline      string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	Messages      uint64                 `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TimelineLoss) Reset() {
+	*x = TimelineLoss{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TimelineLoss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TimelineLoss) ProtoMessage() {}
+
+func (x *TimelineLoss) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TimelineLoss.ProtoReflect.Descriptor instead.
+func (*TimelineLoss) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+}
+
+func (x *TimelineLoss) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *TimelineLoss) GetMessages() uint64 {
+	if x != nil {
+		return x.Messages
+	}
+	return 0
+}
+
 type ImportRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
@@ -9889,7 +9989,7 @@ type ImportRequest struct {
 
 func (x *ImportRequest) Reset() {
 	*x = ImportRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9901,7 +10001,7 @@ func (x *ImportRequest) String() string {
 func (*ImportRequest) ProtoMessage() {}
 
 func (x *ImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[103]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9914,7 +10014,7 @@ func (x *ImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportRequest.ProtoReflect.Descriptor instead.
 func (*ImportRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{103}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ImportRequest) GetTimeline() string {
@@ -9965,7 +10065,7 @@ type ImportedMarks struct {
 
 func (x *ImportedMarks) Reset() {
 	*x = ImportedMarks{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9977,7 +10077,7 @@ func (x *ImportedMarks) String() string {
 func (*ImportedMarks) ProtoMessage() {}
 
 func (x *ImportedMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[104]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9990,7 +10090,7 @@ func (x *ImportedMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedMarks.ProtoReflect.Descriptor instead.
 func (*ImportedMarks) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{104}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ImportedMarks) GetUsers() []string {
@@ -10020,7 +10120,7 @@ type ImportResponse struct {
 
 func (x *ImportResponse) Reset() {
 	*x = ImportResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10032,7 +10132,7 @@ func (x *ImportResponse) String() string {
 func (*ImportResponse) ProtoMessage() {}
 
 func (x *ImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[105]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10045,7 +10145,7 @@ func (x *ImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportResponse.ProtoReflect.Descriptor instead.
 func (*ImportResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{105}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ImportResponse) GetTimeline() *Timeline {
@@ -10078,7 +10178,7 @@ type ListPoliciesRequest struct {
 
 func (x *ListPoliciesRequest) Reset() {
 	*x = ListPoliciesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10090,7 +10190,7 @@ func (x *ListPoliciesRequest) String() string {
 func (*ListPoliciesRequest) ProtoMessage() {}
 
 func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[106]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10103,7 +10203,7 @@ func (x *ListPoliciesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesRequest.ProtoReflect.Descriptor instead.
 func (*ListPoliciesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{106}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ListPoliciesRequest) GetConsistency() *Consistency {
@@ -10124,7 +10224,7 @@ type ListPoliciesResponse struct {
 
 func (x *ListPoliciesResponse) Reset() {
 	*x = ListPoliciesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10136,7 +10236,7 @@ func (x *ListPoliciesResponse) String() string {
 func (*ListPoliciesResponse) ProtoMessage() {}
 
 func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[107]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10149,7 +10249,7 @@ func (x *ListPoliciesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPoliciesResponse.ProtoReflect.Descriptor instead.
 func (*ListPoliciesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{107}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ListPoliciesResponse) GetPolicies() []*Policy {
@@ -10185,7 +10285,7 @@ type DeleteTimelineRequest struct {
 
 func (x *DeleteTimelineRequest) Reset() {
 	*x = DeleteTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10197,7 +10297,7 @@ func (x *DeleteTimelineRequest) String() string {
 func (*DeleteTimelineRequest) ProtoMessage() {}
 
 func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[108]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10210,7 +10310,7 @@ func (x *DeleteTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineRequest.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{108}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DeleteTimelineRequest) GetTimeline() string {
@@ -10241,7 +10341,7 @@ type DeleteTimelineResponse struct {
 
 func (x *DeleteTimelineResponse) Reset() {
 	*x = DeleteTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10253,7 +10353,7 @@ func (x *DeleteTimelineResponse) String() string {
 func (*DeleteTimelineResponse) ProtoMessage() {}
 
 func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[109]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10266,7 +10366,7 @@ func (x *DeleteTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteTimelineResponse.ProtoReflect.Descriptor instead.
 func (*DeleteTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{109}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *DeleteTimelineResponse) GetTimeline() *Timeline {
@@ -10295,7 +10395,7 @@ type GetTimelineRequest struct {
 
 func (x *GetTimelineRequest) Reset() {
 	*x = GetTimelineRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10307,7 +10407,7 @@ func (x *GetTimelineRequest) String() string {
 func (*GetTimelineRequest) ProtoMessage() {}
 
 func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[110]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10320,7 +10420,7 @@ func (x *GetTimelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineRequest.ProtoReflect.Descriptor instead.
 func (*GetTimelineRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{110}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *GetTimelineRequest) GetTimeline() string {
@@ -10355,7 +10455,7 @@ type GetTimelineResponse struct {
 
 func (x *GetTimelineResponse) Reset() {
 	*x = GetTimelineResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10367,7 +10467,7 @@ func (x *GetTimelineResponse) String() string {
 func (*GetTimelineResponse) ProtoMessage() {}
 
 func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[111]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10380,7 +10480,7 @@ func (x *GetTimelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTimelineResponse.ProtoReflect.Descriptor instead.
 func (*GetTimelineResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{111}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *GetTimelineResponse) GetTimeline() *Timeline {
@@ -10426,7 +10526,7 @@ type ListTimelinesRequest struct {
 
 func (x *ListTimelinesRequest) Reset() {
 	*x = ListTimelinesRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10438,7 +10538,7 @@ func (x *ListTimelinesRequest) String() string {
 func (*ListTimelinesRequest) ProtoMessage() {}
 
 func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[112]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10451,7 +10551,7 @@ func (x *ListTimelinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesRequest.ProtoReflect.Descriptor instead.
 func (*ListTimelinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{112}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ListTimelinesRequest) GetPrefix() string {
@@ -10518,7 +10618,7 @@ type ListTimelinesResponse struct {
 
 func (x *ListTimelinesResponse) Reset() {
 	*x = ListTimelinesResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10530,7 +10630,7 @@ func (x *ListTimelinesResponse) String() string {
 func (*ListTimelinesResponse) ProtoMessage() {}
 
 func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[113]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10543,7 +10643,7 @@ func (x *ListTimelinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTimelinesResponse.ProtoReflect.Descriptor instead.
 func (*ListTimelinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{113}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ListTimelinesResponse) GetCount() uint64 {
@@ -10645,7 +10745,7 @@ type Dialog struct {
 
 func (x *Dialog) Reset() {
 	*x = Dialog{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10657,7 +10757,7 @@ func (x *Dialog) String() string {
 func (*Dialog) ProtoMessage() {}
 
 func (x *Dialog) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[114]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10670,7 +10770,7 @@ func (x *Dialog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dialog.ProtoReflect.Descriptor instead.
 func (*Dialog) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{114}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Dialog) GetTimeline() string {
@@ -10904,7 +11004,7 @@ type UnreadTotals struct {
 
 func (x *UnreadTotals) Reset() {
 	*x = UnreadTotals{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10916,7 +11016,7 @@ func (x *UnreadTotals) String() string {
 func (*UnreadTotals) ProtoMessage() {}
 
 func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[115]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10929,7 +11029,7 @@ func (x *UnreadTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadTotals.ProtoReflect.Descriptor instead.
 func (*UnreadTotals) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{115}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *UnreadTotals) GetUnread() uint64 {
@@ -11011,7 +11111,7 @@ type DialogUpdate struct {
 
 func (x *DialogUpdate) Reset() {
 	*x = DialogUpdate{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11023,7 +11123,7 @@ func (x *DialogUpdate) String() string {
 func (*DialogUpdate) ProtoMessage() {}
 
 func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[116]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11036,7 +11136,7 @@ func (x *DialogUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogUpdate.ProtoReflect.Descriptor instead.
 func (*DialogUpdate) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{116}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *DialogUpdate) GetTimeline() string {
@@ -11167,7 +11267,7 @@ type UpdateDialogsRequest struct {
 
 func (x *UpdateDialogsRequest) Reset() {
 	*x = UpdateDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11179,7 +11279,7 @@ func (x *UpdateDialogsRequest) String() string {
 func (*UpdateDialogsRequest) ProtoMessage() {}
 
 func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[117]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11192,7 +11292,7 @@ func (x *UpdateDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsRequest.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{117}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *UpdateDialogsRequest) GetUser() string {
@@ -11229,7 +11329,7 @@ type UpdateDialogsResponse struct {
 
 func (x *UpdateDialogsResponse) Reset() {
 	*x = UpdateDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11241,7 +11341,7 @@ func (x *UpdateDialogsResponse) String() string {
 func (*UpdateDialogsResponse) ProtoMessage() {}
 
 func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[118]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11254,7 +11354,7 @@ func (x *UpdateDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateDialogsResponse.ProtoReflect.Descriptor instead.
 func (*UpdateDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{118}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *UpdateDialogsResponse) GetFailed() []*TimelineError {
@@ -11299,7 +11399,7 @@ type ListDialogsRequest struct {
 
 func (x *ListDialogsRequest) Reset() {
 	*x = ListDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11311,7 +11411,7 @@ func (x *ListDialogsRequest) String() string {
 func (*ListDialogsRequest) ProtoMessage() {}
 
 func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[119]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11324,7 +11424,7 @@ func (x *ListDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsRequest.ProtoReflect.Descriptor instead.
 func (*ListDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{119}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ListDialogsRequest) GetUser() string {
@@ -11398,7 +11498,7 @@ type ListDialogsResponse struct {
 
 func (x *ListDialogsResponse) Reset() {
 	*x = ListDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11410,7 +11510,7 @@ func (x *ListDialogsResponse) String() string {
 func (*ListDialogsResponse) ProtoMessage() {}
 
 func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[120]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11423,7 +11523,7 @@ func (x *ListDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListDialogsResponse.ProtoReflect.Descriptor instead.
 func (*ListDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{120}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ListDialogsResponse) GetDialogs() []*Dialog {
@@ -11485,7 +11585,7 @@ type SyncDialogsRequest struct {
 
 func (x *SyncDialogsRequest) Reset() {
 	*x = SyncDialogsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11497,7 +11597,7 @@ func (x *SyncDialogsRequest) String() string {
 func (*SyncDialogsRequest) ProtoMessage() {}
 
 func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[121]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11510,7 +11610,7 @@ func (x *SyncDialogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsRequest.ProtoReflect.Descriptor instead.
 func (*SyncDialogsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{121}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *SyncDialogsRequest) GetUser() string {
@@ -11583,7 +11683,7 @@ type SyncDialogsResponse struct {
 
 func (x *SyncDialogsResponse) Reset() {
 	*x = SyncDialogsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11595,7 +11695,7 @@ func (x *SyncDialogsResponse) String() string {
 func (*SyncDialogsResponse) ProtoMessage() {}
 
 func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[122]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11608,7 +11708,7 @@ func (x *SyncDialogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncDialogsResponse.ProtoReflect.Descriptor instead.
 func (*SyncDialogsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{122}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *SyncDialogsResponse) GetDialogs() []*Dialog {
@@ -11694,7 +11794,7 @@ type GetUnreadRequest struct {
 
 func (x *GetUnreadRequest) Reset() {
 	*x = GetUnreadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11706,7 +11806,7 @@ func (x *GetUnreadRequest) String() string {
 func (*GetUnreadRequest) ProtoMessage() {}
 
 func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[123]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11719,7 +11819,7 @@ func (x *GetUnreadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadRequest.ProtoReflect.Descriptor instead.
 func (*GetUnreadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{123}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *GetUnreadRequest) GetUsers() []*UnreadQuery {
@@ -11761,7 +11861,7 @@ type UnreadQuery struct {
 
 func (x *UnreadQuery) Reset() {
 	*x = UnreadQuery{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11773,7 +11873,7 @@ func (x *UnreadQuery) String() string {
 func (*UnreadQuery) ProtoMessage() {}
 
 func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[124]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11786,7 +11886,7 @@ func (x *UnreadQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnreadQuery.ProtoReflect.Descriptor instead.
 func (*UnreadQuery) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{124}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *UnreadQuery) GetUser() string {
@@ -11839,7 +11939,7 @@ type GetUnreadResponse struct {
 
 func (x *GetUnreadResponse) Reset() {
 	*x = GetUnreadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11851,7 +11951,7 @@ func (x *GetUnreadResponse) String() string {
 func (*GetUnreadResponse) ProtoMessage() {}
 
 func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[125]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11864,7 +11964,7 @@ func (x *GetUnreadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetUnreadResponse.ProtoReflect.Descriptor instead.
 func (*GetUnreadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{125}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *GetUnreadResponse) GetUsers() []*UserUnread {
@@ -11915,7 +12015,7 @@ type UserUnread struct {
 
 func (x *UserUnread) Reset() {
 	*x = UserUnread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11927,7 +12027,7 @@ func (x *UserUnread) String() string {
 func (*UserUnread) ProtoMessage() {}
 
 func (x *UserUnread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[126]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11940,7 +12040,7 @@ func (x *UserUnread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserUnread.ProtoReflect.Descriptor instead.
 func (*UserUnread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{126}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *UserUnread) GetUser() string {
@@ -12002,7 +12102,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12014,7 +12114,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[127]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12027,7 +12127,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{127}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Progress) GetTimeline() string {
@@ -12141,7 +12241,7 @@ type DialogChange struct {
 
 func (x *DialogChange) Reset() {
 	*x = DialogChange{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12153,7 +12253,7 @@ func (x *DialogChange) String() string {
 func (*DialogChange) ProtoMessage() {}
 
 func (x *DialogChange) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[128]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12166,7 +12266,7 @@ func (x *DialogChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogChange.ProtoReflect.Descriptor instead.
 func (*DialogChange) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{128}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *DialogChange) GetUser() string {
@@ -12191,7 +12291,7 @@ type CountTagsRequest struct {
 
 func (x *CountTagsRequest) Reset() {
 	*x = CountTagsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12203,7 +12303,7 @@ func (x *CountTagsRequest) String() string {
 func (*CountTagsRequest) ProtoMessage() {}
 
 func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[129]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12216,7 +12316,7 @@ func (x *CountTagsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsRequest.ProtoReflect.Descriptor instead.
 func (*CountTagsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{129}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *CountTagsRequest) GetTimeline() string {
@@ -12270,7 +12370,7 @@ type CountTagsResponse struct {
 
 func (x *CountTagsResponse) Reset() {
 	*x = CountTagsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12282,7 +12382,7 @@ func (x *CountTagsResponse) String() string {
 func (*CountTagsResponse) ProtoMessage() {}
 
 func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[130]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12295,7 +12395,7 @@ func (x *CountTagsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountTagsResponse.ProtoReflect.Descriptor instead.
 func (*CountTagsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{130}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *CountTagsResponse) GetCounts() []*TagCount {
@@ -12352,7 +12452,7 @@ type TagCount struct {
 
 func (x *TagCount) Reset() {
 	*x = TagCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12364,7 +12464,7 @@ func (x *TagCount) String() string {
 func (*TagCount) ProtoMessage() {}
 
 func (x *TagCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[131]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12377,7 +12477,7 @@ func (x *TagCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagCount.ProtoReflect.Descriptor instead.
 func (*TagCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{131}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *TagCount) GetTag() string {
@@ -12438,7 +12538,7 @@ type MessageSummary struct {
 
 func (x *MessageSummary) Reset() {
 	*x = MessageSummary{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12450,7 +12550,7 @@ func (x *MessageSummary) String() string {
 func (*MessageSummary) ProtoMessage() {}
 
 func (x *MessageSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[132]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12463,7 +12563,7 @@ func (x *MessageSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageSummary.ProtoReflect.Descriptor instead.
 func (*MessageSummary) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{132}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *MessageSummary) GetSeqId() uint64 {
@@ -12507,7 +12607,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12519,7 +12619,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[133]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12532,7 +12632,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{133}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *ReactionCount) GetKey() string {
@@ -12568,7 +12668,7 @@ type TagMark struct {
 
 func (x *TagMark) Reset() {
 	*x = TagMark{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12580,7 +12680,7 @@ func (x *TagMark) String() string {
 func (*TagMark) ProtoMessage() {}
 
 func (x *TagMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[134]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12593,7 +12693,7 @@ func (x *TagMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TagMark.ProtoReflect.Descriptor instead.
 func (*TagMark) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{134}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *TagMark) GetTag() string {
@@ -12621,7 +12721,7 @@ type MessagePlace struct {
 
 func (x *MessagePlace) Reset() {
 	*x = MessagePlace{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12633,7 +12733,7 @@ func (x *MessagePlace) String() string {
 func (*MessagePlace) ProtoMessage() {}
 
 func (x *MessagePlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[135]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12646,7 +12746,7 @@ func (x *MessagePlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagePlace.ProtoReflect.Descriptor instead.
 func (*MessagePlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{135}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *MessagePlace) GetTimeline() string {
@@ -12680,7 +12780,7 @@ type DialogThreads struct {
 
 func (x *DialogThreads) Reset() {
 	*x = DialogThreads{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12692,7 +12792,7 @@ func (x *DialogThreads) String() string {
 func (*DialogThreads) ProtoMessage() {}
 
 func (x *DialogThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[136]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12705,7 +12805,7 @@ func (x *DialogThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialogThreads.ProtoReflect.Descriptor instead.
 func (*DialogThreads) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{136}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *DialogThreads) GetUnread() uint64 {
@@ -12768,7 +12868,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12780,7 +12880,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[137]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12793,7 +12893,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{137}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Thread) GetTimeline() string {
@@ -12903,7 +13003,7 @@ type ListThreadsRequest struct {
 
 func (x *ListThreadsRequest) Reset() {
 	*x = ListThreadsRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12915,7 +13015,7 @@ func (x *ListThreadsRequest) String() string {
 func (*ListThreadsRequest) ProtoMessage() {}
 
 func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[138]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12928,7 +13028,7 @@ func (x *ListThreadsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsRequest.ProtoReflect.Descriptor instead.
 func (*ListThreadsRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{138}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ListThreadsRequest) GetUser() string {
@@ -13007,7 +13107,7 @@ type ListThreadsResponse struct {
 
 func (x *ListThreadsResponse) Reset() {
 	*x = ListThreadsResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13019,7 +13119,7 @@ func (x *ListThreadsResponse) String() string {
 func (*ListThreadsResponse) ProtoMessage() {}
 
 func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[139]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13032,7 +13132,7 @@ func (x *ListThreadsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreadsResponse.ProtoReflect.Descriptor instead.
 func (*ListThreadsResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{139}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *ListThreadsResponse) GetThreads() []*Thread {
@@ -13076,7 +13176,7 @@ type UpdateBlocksRequest struct {
 
 func (x *UpdateBlocksRequest) Reset() {
 	*x = UpdateBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13088,7 +13188,7 @@ func (x *UpdateBlocksRequest) String() string {
 func (*UpdateBlocksRequest) ProtoMessage() {}
 
 func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[140]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13101,7 +13201,7 @@ func (x *UpdateBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksRequest.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{140}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *UpdateBlocksRequest) GetUser() string {
@@ -13136,7 +13236,7 @@ type UpdateBlocksResponse struct {
 
 func (x *UpdateBlocksResponse) Reset() {
 	*x = UpdateBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13148,7 +13248,7 @@ func (x *UpdateBlocksResponse) String() string {
 func (*UpdateBlocksResponse) ProtoMessage() {}
 
 func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[141]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13161,7 +13261,7 @@ func (x *UpdateBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateBlocksResponse.ProtoReflect.Descriptor instead.
 func (*UpdateBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{141}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *UpdateBlocksResponse) GetPosition() []byte {
@@ -13188,7 +13288,7 @@ type ListBlocksRequest struct {
 
 func (x *ListBlocksRequest) Reset() {
 	*x = ListBlocksRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13200,7 +13300,7 @@ func (x *ListBlocksRequest) String() string {
 func (*ListBlocksRequest) ProtoMessage() {}
 
 func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[142]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13213,7 +13313,7 @@ func (x *ListBlocksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksRequest.ProtoReflect.Descriptor instead.
 func (*ListBlocksRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{142}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *ListBlocksRequest) GetUser() string {
@@ -13244,7 +13344,7 @@ type ListBlocksResponse struct {
 
 func (x *ListBlocksResponse) Reset() {
 	*x = ListBlocksResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[143]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13256,7 +13356,7 @@ func (x *ListBlocksResponse) String() string {
 func (*ListBlocksResponse) ProtoMessage() {}
 
 func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[143]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13269,7 +13369,7 @@ func (x *ListBlocksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBlocksResponse.ProtoReflect.Descriptor instead.
 func (*ListBlocksResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{143}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *ListBlocksResponse) GetUsers() []string {
@@ -13308,7 +13408,7 @@ type Consistency_Linearizable struct {
 
 func (x *Consistency_Linearizable) Reset() {
 	*x = Consistency_Linearizable{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13320,7 +13420,7 @@ func (x *Consistency_Linearizable) String() string {
 func (*Consistency_Linearizable) ProtoMessage() {}
 
 func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[146]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13345,7 +13445,7 @@ type Consistency_Session struct {
 
 func (x *Consistency_Session) Reset() {
 	*x = Consistency_Session{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13357,7 +13457,7 @@ func (x *Consistency_Session) String() string {
 func (*Consistency_Session) ProtoMessage() {}
 
 func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[147]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13391,7 +13491,7 @@ type Consistency_Local struct {
 
 func (x *Consistency_Local) Reset() {
 	*x = Consistency_Local{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13403,7 +13503,7 @@ func (x *Consistency_Local) String() string {
 func (*Consistency_Local) ProtoMessage() {}
 
 func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[148]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14234,7 +14334,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\fTrimResponse\x121\n" +
 	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12\x18\n" +
 	"\atrimmed\x18\x02 \x01(\x04R\atrimmed\x12\x1a\n" +
-	"\bposition\x18\x03 \x01(\fR\bposition\"\xe6\x03\n" +
+	"\bposition\x18\x03 \x01(\fR\bposition\"\xb7\x04\n" +
 	"\x06Policy\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x122\n" +
 	"\amax_age\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x06maxAge\x12!\n" +
@@ -14248,16 +14348,25 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x17compact_revisions_after\x18\t \x01(\v2\x19.google.protobuf.DurationR\x15compactRevisionsAfter\x12>\n" +
 	"\rarchive_after\x18\n" +
 	" \x01(\v2\x19.google.protobuf.DurationR\farchiveAfter\x12\x19\n" +
-	"\bkeep_hot\x18\v \x01(\x04R\akeepHot\"X\n" +
+	"\bkeep_hot\x18\v \x01(\x04R\akeepHot\x12\x14\n" +
+	"\x05exact\x18\f \x01(\bR\x05exact\x12\x18\n" +
+	"\apartial\x18\r \x01(\bR\apartial\x12\x1f\n" +
+	"\vfirst_limit\x18\x0e \x01(\bR\n" +
+	"firstLimit\"\x92\x01\n" +
 	"\x10SetPolicyRequest\x12+\n" +
 	"\x06policy\x18\x01 \x01(\v2\x13.tidemark.v1.PolicyR\x06policy\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xcc\x01\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\x128\n" +
+	"\rtogether_with\x18\x03 \x03(\v2\x13.tidemark.v1.PolicyR\ftogetherWith\"\xff\x01\n" +
 	"\x11SetPolicyResponse\x12%\n" +
 	"\x0etimelines_seen\x18\x01 \x01(\x04R\rtimelinesSeen\x12+\n" +
 	"\x11timelines_trimmed\x18\x02 \x01(\x04R\x10timelinesTrimmed\x12)\n" +
 	"\x10messages_trimmed\x18\x03 \x01(\x04R\x0fmessagesTrimmed\x12\x1a\n" +
 	"\bposition\x18\x04 \x01(\fR\bposition\x12\x1c\n" +
-	"\ttruncated\x18\x05 \x01(\bR\ttruncated\"\xe2\x01\n" +
+	"\ttruncated\x18\x05 \x01(\bR\ttruncated\x121\n" +
+	"\x06losses\x18\x06 \x03(\v2\x19.tidemark.v1.TimelineLossR\x06losses\"F\n" +
+	"\fTimelineLoss\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x1a\n" +
+	"\bmessages\x18\x02 \x01(\x04R\bmessages\"\xe2\x01\n" +
 	"\rImportRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12*\n" +
 	"\x05items\x18\x02 \x03(\v2\x14.tidemark.v1.MessageR\x05items\x12'\n" +
@@ -14670,7 +14779,7 @@ func file_rpc_tidemarkv1_timeline_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
-var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 156)
+var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 157)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
 	(TailPriority)(0),                // 1: tidemark.v1.TailPriority
@@ -14785,88 +14894,89 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(*Policy)(nil),                   // 110: tidemark.v1.Policy
 	(*SetPolicyRequest)(nil),         // 111: tidemark.v1.SetPolicyRequest
 	(*SetPolicyResponse)(nil),        // 112: tidemark.v1.SetPolicyResponse
-	(*ImportRequest)(nil),            // 113: tidemark.v1.ImportRequest
-	(*ImportedMarks)(nil),            // 114: tidemark.v1.ImportedMarks
-	(*ImportResponse)(nil),           // 115: tidemark.v1.ImportResponse
-	(*ListPoliciesRequest)(nil),      // 116: tidemark.v1.ListPoliciesRequest
-	(*ListPoliciesResponse)(nil),     // 117: tidemark.v1.ListPoliciesResponse
-	(*DeleteTimelineRequest)(nil),    // 118: tidemark.v1.DeleteTimelineRequest
-	(*DeleteTimelineResponse)(nil),   // 119: tidemark.v1.DeleteTimelineResponse
-	(*GetTimelineRequest)(nil),       // 120: tidemark.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),      // 121: tidemark.v1.GetTimelineResponse
-	(*ListTimelinesRequest)(nil),     // 122: tidemark.v1.ListTimelinesRequest
-	(*ListTimelinesResponse)(nil),    // 123: tidemark.v1.ListTimelinesResponse
-	(*Dialog)(nil),                   // 124: tidemark.v1.Dialog
-	(*UnreadTotals)(nil),             // 125: tidemark.v1.UnreadTotals
-	(*DialogUpdate)(nil),             // 126: tidemark.v1.DialogUpdate
-	(*UpdateDialogsRequest)(nil),     // 127: tidemark.v1.UpdateDialogsRequest
-	(*UpdateDialogsResponse)(nil),    // 128: tidemark.v1.UpdateDialogsResponse
-	(*ListDialogsRequest)(nil),       // 129: tidemark.v1.ListDialogsRequest
-	(*ListDialogsResponse)(nil),      // 130: tidemark.v1.ListDialogsResponse
-	(*SyncDialogsRequest)(nil),       // 131: tidemark.v1.SyncDialogsRequest
-	(*SyncDialogsResponse)(nil),      // 132: tidemark.v1.SyncDialogsResponse
-	(*GetUnreadRequest)(nil),         // 133: tidemark.v1.GetUnreadRequest
-	(*UnreadQuery)(nil),              // 134: tidemark.v1.UnreadQuery
-	(*GetUnreadResponse)(nil),        // 135: tidemark.v1.GetUnreadResponse
-	(*UserUnread)(nil),               // 136: tidemark.v1.UserUnread
-	(*Progress)(nil),                 // 137: tidemark.v1.Progress
-	(*DialogChange)(nil),             // 138: tidemark.v1.DialogChange
-	(*CountTagsRequest)(nil),         // 139: tidemark.v1.CountTagsRequest
-	(*CountTagsResponse)(nil),        // 140: tidemark.v1.CountTagsResponse
-	(*TagCount)(nil),                 // 141: tidemark.v1.TagCount
-	(*MessageSummary)(nil),           // 142: tidemark.v1.MessageSummary
-	(*ReactionCount)(nil),            // 143: tidemark.v1.ReactionCount
-	(*TagMark)(nil),                  // 144: tidemark.v1.TagMark
-	(*MessagePlace)(nil),             // 145: tidemark.v1.MessagePlace
-	(*DialogThreads)(nil),            // 146: tidemark.v1.DialogThreads
-	(*Thread)(nil),                   // 147: tidemark.v1.Thread
-	(*ListThreadsRequest)(nil),       // 148: tidemark.v1.ListThreadsRequest
-	(*ListThreadsResponse)(nil),      // 149: tidemark.v1.ListThreadsResponse
-	(*UpdateBlocksRequest)(nil),      // 150: tidemark.v1.UpdateBlocksRequest
-	(*UpdateBlocksResponse)(nil),     // 151: tidemark.v1.UpdateBlocksResponse
-	(*ListBlocksRequest)(nil),        // 152: tidemark.v1.ListBlocksRequest
-	(*ListBlocksResponse)(nil),       // 153: tidemark.v1.ListBlocksResponse
-	nil,                              // 154: tidemark.v1.Message.AttributesEntry
-	nil,                              // 155: tidemark.v1.AppendRequest.AttributesEntry
-	(*Consistency_Linearizable)(nil), // 156: tidemark.v1.Consistency.Linearizable
-	(*Consistency_Session)(nil),      // 157: tidemark.v1.Consistency.Session
-	(*Consistency_Local)(nil),        // 158: tidemark.v1.Consistency.Local
-	nil,                              // 159: tidemark.v1.Timeline.AttributesEntry
-	nil,                              // 160: tidemark.v1.Error.MetadataEntry
-	nil,                              // 161: tidemark.v1.Preview.AttributesEntry
-	nil,                              // 162: tidemark.v1.UpdateTimelineRequest.SetEntry
-	nil,                              // 163: tidemark.v1.RevisedContent.AttributesEntry
-	nil,                              // 164: tidemark.v1.Dialog.AttributesEntry
-	nil,                              // 165: tidemark.v1.DialogUpdate.SetAttributesEntry
-	(*timestamppb.Timestamp)(nil),    // 166: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),      // 167: google.protobuf.Duration
+	(*TimelineLoss)(nil),             // 113: tidemark.v1.TimelineLoss
+	(*ImportRequest)(nil),            // 114: tidemark.v1.ImportRequest
+	(*ImportedMarks)(nil),            // 115: tidemark.v1.ImportedMarks
+	(*ImportResponse)(nil),           // 116: tidemark.v1.ImportResponse
+	(*ListPoliciesRequest)(nil),      // 117: tidemark.v1.ListPoliciesRequest
+	(*ListPoliciesResponse)(nil),     // 118: tidemark.v1.ListPoliciesResponse
+	(*DeleteTimelineRequest)(nil),    // 119: tidemark.v1.DeleteTimelineRequest
+	(*DeleteTimelineResponse)(nil),   // 120: tidemark.v1.DeleteTimelineResponse
+	(*GetTimelineRequest)(nil),       // 121: tidemark.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),      // 122: tidemark.v1.GetTimelineResponse
+	(*ListTimelinesRequest)(nil),     // 123: tidemark.v1.ListTimelinesRequest
+	(*ListTimelinesResponse)(nil),    // 124: tidemark.v1.ListTimelinesResponse
+	(*Dialog)(nil),                   // 125: tidemark.v1.Dialog
+	(*UnreadTotals)(nil),             // 126: tidemark.v1.UnreadTotals
+	(*DialogUpdate)(nil),             // 127: tidemark.v1.DialogUpdate
+	(*UpdateDialogsRequest)(nil),     // 128: tidemark.v1.UpdateDialogsRequest
+	(*UpdateDialogsResponse)(nil),    // 129: tidemark.v1.UpdateDialogsResponse
+	(*ListDialogsRequest)(nil),       // 130: tidemark.v1.ListDialogsRequest
+	(*ListDialogsResponse)(nil),      // 131: tidemark.v1.ListDialogsResponse
+	(*SyncDialogsRequest)(nil),       // 132: tidemark.v1.SyncDialogsRequest
+	(*SyncDialogsResponse)(nil),      // 133: tidemark.v1.SyncDialogsResponse
+	(*GetUnreadRequest)(nil),         // 134: tidemark.v1.GetUnreadRequest
+	(*UnreadQuery)(nil),              // 135: tidemark.v1.UnreadQuery
+	(*GetUnreadResponse)(nil),        // 136: tidemark.v1.GetUnreadResponse
+	(*UserUnread)(nil),               // 137: tidemark.v1.UserUnread
+	(*Progress)(nil),                 // 138: tidemark.v1.Progress
+	(*DialogChange)(nil),             // 139: tidemark.v1.DialogChange
+	(*CountTagsRequest)(nil),         // 140: tidemark.v1.CountTagsRequest
+	(*CountTagsResponse)(nil),        // 141: tidemark.v1.CountTagsResponse
+	(*TagCount)(nil),                 // 142: tidemark.v1.TagCount
+	(*MessageSummary)(nil),           // 143: tidemark.v1.MessageSummary
+	(*ReactionCount)(nil),            // 144: tidemark.v1.ReactionCount
+	(*TagMark)(nil),                  // 145: tidemark.v1.TagMark
+	(*MessagePlace)(nil),             // 146: tidemark.v1.MessagePlace
+	(*DialogThreads)(nil),            // 147: tidemark.v1.DialogThreads
+	(*Thread)(nil),                   // 148: tidemark.v1.Thread
+	(*ListThreadsRequest)(nil),       // 149: tidemark.v1.ListThreadsRequest
+	(*ListThreadsResponse)(nil),      // 150: tidemark.v1.ListThreadsResponse
+	(*UpdateBlocksRequest)(nil),      // 151: tidemark.v1.UpdateBlocksRequest
+	(*UpdateBlocksResponse)(nil),     // 152: tidemark.v1.UpdateBlocksResponse
+	(*ListBlocksRequest)(nil),        // 153: tidemark.v1.ListBlocksRequest
+	(*ListBlocksResponse)(nil),       // 154: tidemark.v1.ListBlocksResponse
+	nil,                              // 155: tidemark.v1.Message.AttributesEntry
+	nil,                              // 156: tidemark.v1.AppendRequest.AttributesEntry
+	(*Consistency_Linearizable)(nil), // 157: tidemark.v1.Consistency.Linearizable
+	(*Consistency_Session)(nil),      // 158: tidemark.v1.Consistency.Session
+	(*Consistency_Local)(nil),        // 159: tidemark.v1.Consistency.Local
+	nil,                              // 160: tidemark.v1.Timeline.AttributesEntry
+	nil,                              // 161: tidemark.v1.Error.MetadataEntry
+	nil,                              // 162: tidemark.v1.Preview.AttributesEntry
+	nil,                              // 163: tidemark.v1.UpdateTimelineRequest.SetEntry
+	nil,                              // 164: tidemark.v1.RevisedContent.AttributesEntry
+	nil,                              // 165: tidemark.v1.Dialog.AttributesEntry
+	nil,                              // 166: tidemark.v1.DialogUpdate.SetAttributesEntry
+	(*timestamppb.Timestamp)(nil),    // 167: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),      // 168: google.protobuf.Duration
 }
 var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
-	154, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
-	166, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
-	166, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
+	155, // 0: tidemark.v1.Message.attributes:type_name -> tidemark.v1.Message.AttributesEntry
+	167, // 1: tidemark.v1.Message.client_time:type_name -> google.protobuf.Timestamp
+	167, // 2: tidemark.v1.Message.server_time:type_name -> google.protobuf.Timestamp
 	40,  // 3: tidemark.v1.Message.source:type_name -> tidemark.v1.Source
 	38,  // 4: tidemark.v1.Message.revision:type_name -> tidemark.v1.Revision
 	39,  // 5: tidemark.v1.Message.revises:type_name -> tidemark.v1.Revises
 	37,  // 6: tidemark.v1.Message.withheld:type_name -> tidemark.v1.Withheld
-	166, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
+	167, // 7: tidemark.v1.Message.expires_at:type_name -> google.protobuf.Timestamp
 	36,  // 8: tidemark.v1.Message.gap:type_name -> tidemark.v1.Gap
-	155, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
-	166, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
+	156, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
+	167, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
 	12,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
-	166, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
-	166, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
-	166, // 14: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
-	166, // 15: tidemark.v1.ReadRequest.to_time:type_name -> google.protobuf.Timestamp
+	167, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
+	167, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
+	167, // 14: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
+	167, // 15: tidemark.v1.ReadRequest.to_time:type_name -> google.protobuf.Timestamp
 	0,   // 16: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
 	15,  // 17: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
 	16,  // 18: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	156, // 19: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	157, // 20: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	158, // 21: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	157, // 19: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	158, // 20: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	159, // 21: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
 	10,  // 22: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
 	35,  // 23: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	142, // 24: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	143, // 24: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
 	19,  // 25: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
 	1,   // 26: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
 	60,  // 27: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
@@ -14899,18 +15009,18 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	32,  // 54: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
 	34,  // 55: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
 	45,  // 56: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	166, // 57: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	166, // 58: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	167, // 57: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	167, // 58: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
 	67,  // 59: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	166, // 60: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	166, // 61: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	159, // 62: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	166, // 63: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	167, // 60: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	167, // 61: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	160, // 62: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	167, // 63: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
 	11,  // 64: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	43,  // 65: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
 	13,  // 66: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	44,  // 67: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	160, // 68: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	161, // 68: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	44,  // 69: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
 	11,  // 70: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
 	47,  // 71: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
@@ -14922,7 +15032,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	44,  // 77: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
 	15,  // 78: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
 	10,  // 79: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	166, // 80: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
+	167, // 80: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
 	60,  // 81: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
 	15,  // 82: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
 	35,  // 83: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
@@ -14932,11 +15042,11 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	52,  // 87: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
 	10,  // 88: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
 	79,  // 89: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	138, // 90: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	166, // 91: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	139, // 90: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	167, // 91: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
 	103, // 92: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
 	10,  // 93: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	161, // 94: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	162, // 94: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
 	4,   // 95: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
 	15,  // 96: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
 	3,   // 97: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
@@ -14948,7 +15058,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	74,  // 103: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
 	15,  // 104: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
 	4,   // 105: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	166, // 106: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	167, // 106: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
 	81,  // 107: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
 	4,   // 108: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
 	82,  // 109: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
@@ -14964,9 +15074,9 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	95,  // 119: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
 	95,  // 120: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
 	5,   // 121: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	166, // 122: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	166, // 123: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	162, // 124: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	167, // 122: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	167, // 123: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	163, // 124: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
 	35,  // 125: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
 	10,  // 126: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
 	103, // 127: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
@@ -14978,148 +15088,150 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	103, // 133: tidemark.v1.ExplainedUser.inbox:type_name -> tidemark.v1.InboxEntry
 	102, // 134: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
 	106, // 135: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	163, // 136: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	166, // 137: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	164, // 136: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	167, // 137: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
 	35,  // 138: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	167, // 139: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	167, // 140: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	167, // 141: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	167, // 142: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	168, // 139: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	168, // 140: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	168, // 141: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	168, // 142: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
 	110, // 143: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	10,  // 144: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	10,  // 145: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	114, // 146: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
-	35,  // 147: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 148: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	110, // 149: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	35,  // 150: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 151: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	35,  // 152: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 153: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	7,   // 154: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	35,  // 155: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 156: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	166, // 157: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	164, // 158: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	166, // 159: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	67,  // 160: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	8,   // 161: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
-	146, // 162: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	166, // 163: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
-	81,  // 164: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	166, // 165: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	165, // 166: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	144, // 167: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	8,   // 168: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	126, // 169: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	45,  // 170: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	15,  // 171: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	124, // 172: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	125, // 173: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	52,  // 174: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	15,  // 175: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	124, // 176: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	125, // 177: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	52,  // 178: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	134, // 179: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	15,  // 180: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	145, // 181: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	136, // 182: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	52,  // 183: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	125, // 184: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	137, // 185: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	9,   // 186: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	8,   // 187: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	15,  // 188: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	141, // 189: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	142, // 190: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	143, // 191: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	141, // 192: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	147, // 193: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	166, // 194: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	10,  // 195: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	15,  // 196: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	147, // 197: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	15,  // 198: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	11,  // 199: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	14,  // 200: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	18,  // 201: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	27,  // 202: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	31,  // 203: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	41,  // 204: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	46,  // 205: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	53,  // 206: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	59,  // 207: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	98,  // 208: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	105, // 209: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	64,  // 210: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	68,  // 211: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	70,  // 212: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	75,  // 213: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	77,  // 214: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	83,  // 215: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	85,  // 216: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	127, // 217: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	129, // 218: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	131, // 219: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	133, // 220: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	139, // 221: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	148, // 222: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	150, // 223: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	152, // 224: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	88,  // 225: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	91,  // 226: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	93,  // 227: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	96,  // 228: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	108, // 229: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	118, // 230: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	111, // 231: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	116, // 232: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	113, // 233: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	120, // 234: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	122, // 235: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	13,  // 236: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	17,  // 237: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	20,  // 238: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	29,  // 239: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	33,  // 240: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	42,  // 241: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	50,  // 242: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	54,  // 243: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	61,  // 244: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	99,  // 245: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	107, // 246: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	65,  // 247: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	69,  // 248: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	71,  // 249: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	76,  // 250: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	78,  // 251: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	84,  // 252: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	86,  // 253: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	128, // 254: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	130, // 255: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	132, // 256: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	135, // 257: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	140, // 258: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	149, // 259: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	151, // 260: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	153, // 261: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	89,  // 262: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	92,  // 263: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	94,  // 264: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	97,  // 265: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	109, // 266: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	119, // 267: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	112, // 268: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	117, // 269: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	115, // 270: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	121, // 271: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	123, // 272: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	236, // [236:273] is the sub-list for method output_type
-	199, // [199:236] is the sub-list for method input_type
-	199, // [199:199] is the sub-list for extension type_name
-	199, // [199:199] is the sub-list for extension extendee
-	0,   // [0:199] is the sub-list for field type_name
+	110, // 144: tidemark.v1.SetPolicyRequest.together_with:type_name -> tidemark.v1.Policy
+	113, // 145: tidemark.v1.SetPolicyResponse.losses:type_name -> tidemark.v1.TimelineLoss
+	10,  // 146: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	10,  // 147: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	115, // 148: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
+	35,  // 149: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 150: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	110, // 151: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	35,  // 152: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 153: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	35,  // 154: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 155: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	7,   // 156: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	35,  // 157: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 158: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	167, // 159: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	165, // 160: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	167, // 161: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	67,  // 162: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	8,   // 163: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	147, // 164: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	167, // 165: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
+	81,  // 166: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	167, // 167: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	166, // 168: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	145, // 169: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	8,   // 170: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	127, // 171: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	45,  // 172: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	15,  // 173: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	125, // 174: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	126, // 175: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 176: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	15,  // 177: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	125, // 178: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	126, // 179: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 180: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	135, // 181: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	15,  // 182: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	146, // 183: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	137, // 184: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	52,  // 185: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	126, // 186: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	138, // 187: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	9,   // 188: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	8,   // 189: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	15,  // 190: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	142, // 191: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	143, // 192: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	144, // 193: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	142, // 194: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	148, // 195: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	167, // 196: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	10,  // 197: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	15,  // 198: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	148, // 199: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	15,  // 200: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	11,  // 201: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	14,  // 202: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	18,  // 203: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	27,  // 204: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	31,  // 205: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	41,  // 206: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	46,  // 207: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	53,  // 208: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	59,  // 209: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	98,  // 210: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	105, // 211: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	64,  // 212: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	68,  // 213: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	70,  // 214: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	75,  // 215: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	77,  // 216: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	83,  // 217: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	85,  // 218: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	128, // 219: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	130, // 220: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	132, // 221: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	134, // 222: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	140, // 223: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	149, // 224: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	151, // 225: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	153, // 226: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	88,  // 227: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	91,  // 228: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	93,  // 229: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	96,  // 230: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	108, // 231: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	119, // 232: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	111, // 233: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	117, // 234: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	114, // 235: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	121, // 236: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	123, // 237: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	13,  // 238: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	17,  // 239: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	20,  // 240: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	29,  // 241: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	33,  // 242: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	42,  // 243: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	50,  // 244: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	54,  // 245: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	61,  // 246: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	99,  // 247: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	107, // 248: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	65,  // 249: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	69,  // 250: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	71,  // 251: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	76,  // 252: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	78,  // 253: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	84,  // 254: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	86,  // 255: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	129, // 256: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	131, // 257: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	133, // 258: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	136, // 259: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	141, // 260: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	150, // 261: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	152, // 262: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	154, // 263: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	89,  // 264: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	92,  // 265: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	94,  // 266: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	97,  // 267: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	109, // 268: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	120, // 269: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	112, // 270: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	118, // 271: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	116, // 272: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	122, // 273: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	124, // 274: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	238, // [238:275] is the sub-list for method output_type
+	201, // [201:238] is the sub-list for method input_type
+	201, // [201:201] is the sub-list for extension type_name
+	201, // [201:201] is the sub-list for extension extendee
+	0,   // [0:201] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -15203,18 +15315,18 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[96].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[97].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[98].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[108].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[114].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[116].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[122].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[148].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[109].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[115].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[117].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[123].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[149].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_timeline_proto_rawDesc), len(file_rpc_tidemarkv1_timeline_proto_rawDesc)),
 			NumEnums:      10,
-			NumMessages:   156,
+			NumMessages:   157,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

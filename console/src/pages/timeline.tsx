@@ -9,7 +9,7 @@ import {
   Facts, Form, MessageLink, Note, pageSize, Section, Show, Table, Time, TimelineLink, Toggle, usePages,
 } from "../ui.js";
 import { Participants } from "./participants.js";
-import { conditions, dryRun } from "./policies.js";
+import { conditions, dryRun, narrowed, policyFor } from "./policies.js";
 
 const tailMillis = 1000;
 
@@ -115,9 +115,8 @@ function Retention({ timeline }: { timeline: string }) {
   const [tried, setTried] = useState(false);
   const retention = useLoad(async (signal) => {
     const { policies } = await call("TimelineService/ListPolicies", {}, signal);
-    // They are in byte order, so the last match is the longest. The cluster's own timelines need a policy of their own.
-    const policy = policies.findLast(({ prefix }) => timeline.startsWith(prefix) && (prefix || timeline[0] !== "_"));
-    return { policy, effect: policy && tried ? await dryRun({ ...policy, prefix: timeline }, signal) : "" };
+    const policy = policyFor(policies, timeline);
+    return { policy, effect: policy && tried ? await dryRun(narrowed(policy, timeline), signal) : "" };
   }, [tried]);
   return (
     <Section title="Retention">
@@ -125,7 +124,7 @@ function Retention({ timeline }: { timeline: string }) {
         {({ policy, effect }) => !policy ? <p>No policy that you may see applies.</p> : (
           <>
             <Facts of={{ "Policy of": policy.prefix || "all timelines", Conditions: conditions(policy) }} />
-            {effect ? <Note>Of the timelines whose ids begin with {timeline}: {effect}</Note>
+            {effect ? <Note>{effect}</Note>
               : <div><button onClick={() => setTried(true)}>What would it trim?</button></div>}
           </>
         )}

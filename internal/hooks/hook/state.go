@@ -20,7 +20,7 @@ import (
 //	hooks/NAME/held/…   for each stream and timeline, the events that wait behind a bad one
 //	hooks/NAME/servers  an attribute for each server that has workers
 //	hooks/NAME/seats/N  the attribute "report" of the server that has this place in the Division
-const Prefix = "hooks/"
+const Prefix = tidemark.HooksPrefix
 
 const (
 	// StateAttribute has the State. As an attribute it adds nothing to the change feed, and the verb inspect shows it.

@@ -57,7 +57,7 @@ func TestPolicyThatArchives(t *testing.T) {
 	s := shellOfArchive(t)
 	s.want(exit.Usage, "policy set conv/ --keep-hot 5", "--keep-hot needs --archive-after")
 	s.quiet("policy set conv/ --archive-after 30d --dry-run", "is not counted")
-	s.want(0, "policy set conv/ --archive-after 30d", "after 720h0m0s, a retry", "client time")
+	s.quiet("policy set conv/ --archive-after 30d", "720h0m0s")
 	s.quiet("policy list", "ARCHIVE AFTER", "720h0m0s       20\n")
 	s.want(0, "policy set conv/ --archive-after 30d --keep-hot 50")
 	s.quiet("policy list -o jsonl", `{"prefix":"conv/","archive_after":"720h0m0s","keep_hot":"50"}`)

@@ -97,7 +97,7 @@ func TestPrefixesThatMatchNothing(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)
 	s.appendMessages("conv/1", 1)
-	s.quiet("policy set conv/ --max-age 30d --max-bytes 1GiB", "720h", "1073741824", "matches 1 timeline now")
+	s.quiet("policy set conv/ --max-age 30d --max-bytes 1GiB --first-limit", "720h", "1073741824", "matches 1 timeline now")
 	s.want(exit.Usage, "policy set conv/* --max-age 1s", "no wildcards", `"conv/"`)
 	if got := s.quiet("policy list", "conv/"); strings.Contains(got.out, "*") {
 		t.Errorf("the policy was set:\n%s", got.out)
@@ -115,7 +115,7 @@ func TestPrefixesThatMatchNothing(t *testing.T) {
 	// A star is an ordinary character of an id.
 	s.want(exit.OK, "append star/* hi")
 	s.quiet("timelines --prefix star/*", "star/*")
-	s.quiet("policy set star/* --max-age 1d", "matches 1 timeline now")
+	s.quiet("policy set star/* --partial --max-age 1d", "matches 1 timeline now")
 }
 
 func TestArgumentOfExportIsAFile(t *testing.T) {

@@ -30,6 +30,9 @@ func (v *spelledValue) Set(text string) error {
 	return v.Value.Set(v.translate(v.given))
 }
 
+// Given returns the last text, as the user wrote it.
+func (v *spelledValue) Given() string { return v.given }
+
 // wrapValues covers the flags of cmd and of all its sub-commands.
 func wrapValues(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(wrapValue)

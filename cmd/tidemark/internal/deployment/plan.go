@@ -37,6 +37,8 @@ type Change struct {
 	What string `json:"what"`
 	// Make makes the change.
 	Make func(context.Context) (client.AccessChanged, error) `json:"-"`
+	// Policy is what a change of a policy sets. It has no condition for a removal.
+	Policy *tidemark.Policy `json:"-"`
 }
 
 // Plan has the changes that bring a cluster to what the file says. Their order makes it safe to stop after any one.
@@ -80,7 +82,7 @@ func (p *Plan) grants(ctx context.Context) error {
 	) {
 		for _, g := range slices.Concat(grants...) {
 			p.Changes = append(p.Changes, Change{action, "grant", g.String(),
-				func(ctx context.Context) (client.AccessChanged, error) { return do(ctx, g) }})
+				func(ctx context.Context) (client.AccessChanged, error) { return do(ctx, g) }, nil})
 		}
 	}
 	// Denials come first and go last, so nobody gets more in between than before or after.
@@ -124,7 +126,7 @@ func (p *Plan) keys(ctx context.Context) error {
 			what += ", which is in use until its successor is installed"
 		}
 		p.Changes = append(p.Changes, Change{Remove, "key", what,
-			func(ctx context.Context) (client.AccessChanged, error) { return access.RevokeKey(ctx, name) }})
+			func(ctx context.Context) (client.AccessChanged, error) { return access.RevokeKey(ctx, name) }, nil})
 	}
 	return nil
 }
@@ -141,7 +143,7 @@ func (p *Plan) key(ctx context.Context, h holder, key apiKey, record *pb.ApiKey)
 			unusable("was revoked, or lost in a restore")
 		} else {
 			p.Changes = append(p.Changes, Change{Add, "key", key.name + " of " + h.principal,
-				func(ctx context.Context) (client.AccessChanged, error) { return p.addKey(ctx, h, key) }})
+				func(ctx context.Context) (client.AccessChanged, error) { return p.addKey(ctx, h, key) }, nil})
 		}
 		return nil
 	}
@@ -191,28 +193,36 @@ func (p *Plan) policies(ctx context.Context) error {
 		p.Changes = append(p.Changes, Change{action, "policy", fmt.Sprintf("%q: %s", policy.Prefix, what),
 			func(ctx context.Context) (client.AccessChanged, error) {
 				return client.AccessChanged{}, p.cluster.SetPolicy(ctx, policy)
-			}})
+			}, &policy})
 	}
 	// The policy of a longer prefix shields its timelines from that of a shorter one. It comes first, and goes last.
 	byPrefix := func(a, b tidemark.Policy) int { return cmp.Compare(a.Prefix, b.Prefix) }
+	var narrowed []func()
 	for _, want := range slices.Backward(slices.SortedFunc(slices.Values(p.file.policies), byPrefix)) {
 		i := slices.IndexFunc(have, func(old tidemark.Policy) bool { return old.Prefix == want.Prefix })
 		if i < 0 {
 			set(Add, conditions(want), want)
 			continue
 		}
-		if old := conditions(have[i]); old != conditions(want) {
-			set(Replace, conditions(want)+" (now "+old+")", want)
+		old, next := have[i], want.Replacing(&have[i])
+		replace := func() { set(Replace, conditions(next)+" (now "+conditions(old)+")", want) }
+		if next.Exact && !old.Exact {
+			narrowed = append(narrowed, replace) // It uncovers timelines, as a removal does.
+		} else if !next.Equal(old) {
+			replace()
 		}
 		have = slices.Delete(have, i, i+1)
 	}
 	for _, old := range slices.SortedFunc(slices.Values(have), byPrefix) {
 		set(Remove, conditions(old), tidemark.Policy{Prefix: old.Prefix})
 	}
+	for _, replace := range slices.Backward(narrowed) {
+		replace()
+	}
 	return nil
 }
 
-// conditions returns the same text for policies that do the same.
+// conditions describes a policy by the names of its flags.
 func conditions(p tidemark.Policy) string {
 	var parts []string
 	for name, value := range map[string]any{
@@ -220,8 +230,12 @@ func conditions(p tidemark.Policy) string {
 		"acked-by": fmt.Sprintf("%q", slices.Sorted(slices.Values(p.AckedBy))), "keep-at-least": p.KeepAtLeast,
 		"cursor-max-idle": p.CursorMaxIdle, "compact-revisions-after": p.CompactRevisionsAfter,
 		"archive-after": p.ArchiveAfter, "keep-hot": p.KeepHot,
+		"exact": p.Exact, "partial": p.Partial, "first-limit": p.FirstLimit,
 	} {
 		if text := fmt.Sprint(value); !slices.Contains([]string{"0", "0s", "false", "[]"}, text) {
+			if d, ok := value.(time.Duration); ok && d < time.Hour && d%time.Minute == 0 {
+				text = fmt.Sprintf("%d min", d/time.Minute) // "6m0s" could be taken for months.
+			}
 			parts = append(parts, name+" "+strings.Replace(text, "h0m0s", "h", 1))
 		}
 	}

@@ -410,7 +410,14 @@ func (ref *reference) trimPoint(r *room) seqID {
 		return r.first
 	}
 	messages := r.messages(r.first)
-	n := max(0, len(messages)-int(max(p.MaxMessages, p.KeepAtLeast)))
+	keep := int(max(p.MaxMessages, p.KeepAtLeast))
+	n := max(0, len(messages)-keep)
+	aloud := slices.DeleteFunc(slices.Clone(messages), func(seq seqID) bool { return r.at(seq).silent })
+	if keep > 0 && len(aloud) >= keep {
+		n = slices.Index(messages, aloud[len(aloud)-keep])
+	} else if keep > 0 && len(aloud) > 0 {
+		n = 0
+	}
 	first := append(messages, r.last()+1)[n]
 	if p.MaxAge > 0 {
 		first = max(r.first, min(first, r.imported+1))

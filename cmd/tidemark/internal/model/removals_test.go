@@ -62,7 +62,7 @@ func (s *site) wasTold(w *world) func(user) bool {
 }
 
 func setPolicy(w *world) bool {
-	p := tidemark.Policy{Prefix: string(pick(w, roomIDs))}
+	p := tidemark.Policy{Prefix: string(pick(w, roomIDs)), Exact: true}
 	switch w.IntN(4) {
 	case 0:
 		p.MaxMessages = 10 + w.Uint64N(20)

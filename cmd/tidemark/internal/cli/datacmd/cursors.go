@@ -98,11 +98,13 @@ func rewindCursors(
 
 func leaveCommand(a *kit.App) *cobra.Command {
 	var reader string
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "leave TIMELINE… --reader R",
 		Short: "Remove a reader's cursors",
 		Long: `Remove a reader's cursors from timelines. Retention that waits for all readers then no longer
-waits for this one. It is no error if the reader has no cursor.
+waits for this one. If a policy that you may see would then trim stored messages, the command shows
+them and asks. It is no error if the reader has no cursor.
 
 The cluster refuses to remove the own cursor of a participant, which is its dialog. To take a user out
 of a conversation, use "tidemark participants --remove".`,
@@ -112,6 +114,9 @@ of a conversation, use "tidemark participants --remove".`,
 			timelines := make([]tidemark.TimelineID, len(args))
 			for i, timeline := range args {
 				timelines[i] = tidemark.TimelineID(timeline)
+			}
+			if err := confirmLeave(cmd.Context(), a, tidemark.ReaderID(reader), timelines, yes); err != nil {
+				return err
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				n, err := c.DeleteCursors(ctx, tidemark.ReaderID(reader), timelines...)
@@ -127,6 +132,7 @@ of a conversation, use "tidemark participants --remove".`,
 			})
 		},
 	}
+	cmd.Flags().BoolVar(&yes, "yes", false, yesUsage)
 	cmd.Flags().StringVar(&reader, "reader", "", readerUsage)
 	if err := cmd.MarkFlagRequired("reader"); err != nil {
 		panic(err)

@@ -22,8 +22,9 @@ func policyCommand(a *kit.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "policy",
 		Short: "Manage retention policies",
-		Long: `A retention policy lets the leader trim the oldest messages of all timelines with a prefix. It trims
-a message only if all conditions of the policy allow it. Revision entries do not count as messages.
+		Long: `A retention policy lets the leader trim the oldest messages of one timeline, or of all with a prefix.
+--max-age, --max-messages and --max-bytes are upper limits. --keep-at-least, --acked-by and
+--acked-by-all protect messages from every limit. Revision entries and reactions do not count.
 A policy can also remove the cursors of inactive readers, compact superseded revision entries, and
 move old messages to the archive.
 If several prefixes match a timeline, only the policy with the longest one applies.`,
@@ -35,41 +36,105 @@ If several prefixes match a timeline, only the policy with the longest one appli
 }
 
 func policySetCommand(a *kit.App) *cobra.Command {
-	var p tidemark.Policy
+	var given tidemark.Policy
 	var readers []string
-	var dryRun bool
+	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use:   "set PREFIX",
 		Short: "Set the retention policy of a prefix",
 		Long: `Set the retention policy of all timelines whose ids begin with PREFIX. A prefix has no wildcards.
-The command replaces the whole policy of that prefix: conditions that you leave out no longer apply.
+A new prefix that does not end in "/" needs --exact or --partial.
+
+If the prefix has a policy, the command changes only the conditions that you give. Remove one with 0,
+--acked-by-all=false or --acked-by="". If stored messages would go, the command shows them and asks.
 
 --archive-after moves old messages to the nodes' --archive. They are read as before, only more slowly,
-and not while the object store fails. A retry of an archived message is recognised only by its client
-time, or within an hour of the message: any other retry appends the message again.`,
+and not while the object store fails.`,
 		Example: `  tidemark policy set conv/ --max-age 90d --keep-at-least 100 --dry-run
-  tidemark policy set inbox/ --max-messages 10000 --acked-by-all
+  tidemark policy set room/7 --exact --max-age 1y --max-messages 10000 --first-limit
+  tidemark policy set inbox/ --max-messages 10000 --acked-by-all --yes
   tidemark policy set conv/ --archive-after 30d --keep-hot 50`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p.Prefix, p.AckedBy = args[0], nil
-			if err := CompletePolicy(&p, readers); err != nil {
-				return err
-			}
-			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+			given.Prefix = args[0]
+			var p tidemark.Policy
+			var old *tidemark.Policy
+			var trial client.PolicyTrial
+			err := a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
+				if old, err = storedPolicy(ctx, c, given.Prefix); err != nil {
+					return err
+				}
+				if p, err = mergePolicy(given, readers, old, cmd.Flags().Changed); err != nil {
+					return err
+				}
 				if err := refuseWildcard(ctx, a, c, p.Prefix); err != nil {
 					return err
 				}
-				if dryRun {
-					return tryPolicy(ctx, a, c, p)
+				if dryRun || old == nil || !p.Replacing(old).Equal(*old) {
+					trial, err = TryChanges(ctx, c, yes && !dryRun, p)
 				}
-				return setPolicy(ctx, a, c, p)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if dryRun {
+				return printTrial(a, trial, p)
+			}
+			if err := ConfirmLoss(a, trial, yes, minutesIn(cmd.Flags(), "max-age", "cursor-max-idle")...); err != nil {
+				return err
+			}
+			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				return setPolicy(ctx, a, c, p, old)
 			})
 		},
 	}
-	RegisterConditions(cmd.Flags(), &p, &readers)
+	RegisterConditions(cmd.Flags(), &given, &readers)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what the policy would trim now, and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, yesUsage)
 	return cmd
+}
+
+// storedPolicy returns nil if the prefix has no policy that the caller may set.
+func storedPolicy(ctx context.Context, c *client.Client, prefix string) (*tidemark.Policy, error) {
+	policies, err := c.Policies(ctx)
+	if i := slices.IndexFunc(policies, func(p tidemark.Policy) bool { return p.Prefix == prefix }); i >= 0 {
+		return &policies[i], nil
+	}
+	return nil, err
+}
+
+// mergePolicy completes p with those conditions of old whose flags are not given. The node adds the kind of match.
+func mergePolicy(
+	p tidemark.Policy, readers []string, old *tidemark.Policy, given func(flag string) bool,
+) (tidemark.Policy, error) {
+	if old != nil {
+		keep(given("max-age"), &p.MaxAge, old.MaxAge)
+		keep(given("max-messages"), &p.MaxMessages, old.MaxMessages)
+		keep(given("max-bytes"), &p.MaxBytes, old.MaxBytes)
+		keep(given("first-limit"), &p.FirstLimit, old.FirstLimit)
+		keep(given("acked-by-all"), &p.AckedByAll, old.AckedByAll)
+		keep(given("acked-by"), &p.AckedBy, old.AckedBy)
+		keep(given("keep-at-least"), &p.KeepAtLeast, old.KeepAtLeast)
+		keep(given("cursor-max-idle"), &p.CursorMaxIdle, old.CursorMaxIdle)
+		keep(given("compact-revisions-after"), &p.CompactRevisionsAfter, old.CompactRevisionsAfter)
+		keep(given("archive-after"), &p.ArchiveAfter, old.ArchiveAfter)
+		keep(given("keep-hot") || p.ArchiveAfter == 0, &p.KeepHot, old.KeepHot)
+		if slices.Equal(readers, []string{""}) {
+			readers = nil
+		}
+	}
+	err := CompletePolicy(&p, readers)
+	if old != nil && p.Empty() {
+		err = exit.Usagef("the policy would have no condition left; use `tidemark policy remove`")
+	}
+	return p, err
+}
+
+func keep[T any](given bool, value *T, old T) {
+	if !given {
+		*value = old
+	}
 }
 
 // CompletePolicy adds the readers of --acked-by, and refuses a policy that would do nothing.
@@ -89,6 +154,9 @@ func CompletePolicy(p *tidemark.Policy, readers []string) error {
 
 // RegisterConditions adds the flags of a policy. Call CompletePolicy when they are set.
 func RegisterConditions(flags *pflag.FlagSet, p *tidemark.Policy, readers *[]string) {
+	flags.BoolVar(&p.Exact, "exact", false, "apply the policy only to the timeline whose id is the prefix")
+	flags.BoolVar(&p.Partial, "partial", false, "let the prefix end inside a part of an id, as room- does")
+	flags.BoolVar(&p.FirstLimit, "first-limit", false, "with several limits, trim what is beyond any one of them")
 	flags.DurationVar(&p.MaxAge, "max-age", 0, "trim messages older than this, such as 30d")
 	flags.Uint64Var(&p.MaxMessages, "max-messages", 0, "trim all but the newest `N` messages")
 	flags.Uint64Var(&p.MaxBytes, "max-bytes", 0, "trim the oldest messages beyond this size in `bytes`, such as 1GiB")
@@ -123,15 +191,12 @@ func refuseWildcard(ctx context.Context, a *kit.App, c *client.Client, prefix st
 	return err
 }
 
-func setPolicy(ctx context.Context, a *kit.App, c *client.Client, p tidemark.Policy) error {
+func setPolicy(ctx context.Context, a *kit.App, c *client.Client, p tidemark.Policy, old *tidemark.Policy) error {
 	if err := c.SetPolicy(ctx, p); err != nil {
 		return err
 	}
-	if p.ArchiveAfter > 0 {
-		a.Warnf("after %v, a retry of an append is recognised only if it has the client time of its message; "+
-			"any other one appends the message again", max(p.ArchiveAfter, time.Hour))
-	}
-	if err := printPolicies(a, []tidemark.Policy{p}); err != nil || a.Global.Output != kit.OutputTable {
+	p = p.Replacing(old)
+	if err := printPolicies(a, []tidemark.Policy{p}); err != nil || a.Global.Output != kit.OutputTable || p.Exact {
 		return err
 	}
 	count, err := c.CountTimelines(ctx, p.Prefix)
@@ -143,34 +208,49 @@ func setPolicy(ctx context.Context, a *kit.App, c *client.Client, p tidemark.Pol
 }
 
 // removePolicy succeeds if the prefix has no policy, so that it can be repeated.
-func removePolicy(ctx context.Context, a *kit.App, c *client.Client, prefix string) error {
-	policies, err := c.Policies(ctx)
-	if err != nil && !errors.Is(err, tidemark.ErrPermissionDenied) {
+func removePolicy(ctx context.Context, a *kit.App, prefix string, yes bool) error {
+	removal := tidemark.Policy{Prefix: prefix}
+	var trial client.PolicyTrial
+	err := a.Call(ctx, func(ctx context.Context, c *client.Client) error {
+		old, err := storedPolicy(ctx, c, prefix)
+		if old != nil {
+			trial, err = TryChanges(ctx, c, yes, removal)
+		} else if err == nil {
+			a.Warnf("the prefix %q has no policy; `tidemark policy list` shows those that have one", prefix)
+		}
 		return err
-	}
-	if err == nil && !slices.ContainsFunc(policies, func(p tidemark.Policy) bool { return p.Prefix == prefix }) {
-		a.Warnf("the prefix %q has no policy; `tidemark policy list` shows those that have one", prefix)
-	}
-	return c.SetPolicy(ctx, tidemark.Policy{Prefix: prefix})
-}
-
-func tryPolicy(ctx context.Context, a *kit.App, c *client.Client, p tidemark.Policy) error {
-	trial, err := c.TryPolicy(ctx, p)
+	})
 	if err != nil {
 		return err
+	}
+	if err := ConfirmLoss(a, trial, yes); err != nil {
+		return err
+	}
+	return a.Call(ctx, func(ctx context.Context, c *client.Client) error { return c.SetPolicy(ctx, removal) })
+}
+
+func printTrial(a *kit.App, trial client.PolicyTrial, p tidemark.Policy) error {
+	type loss struct {
+		Timeline tidemark.TimelineID `json:"timeline"`
+		Messages uint64              `json:"messages,string"`
+	}
+	var losses []loss
+	for _, l := range trial.Losses {
+		losses = append(losses, loss(l))
 	}
 	return a.PrintOne(struct {
 		Seen     uint64 `json:"timelines_seen,string"`
 		Trimmed  uint64 `json:"timelines_trimmed,string"`
 		Messages uint64 `json:"messages_trimmed,string"`
 
-		Truncated bool `json:"truncated,omitempty"`
-	}{trial.Seen, trial.Trimmed, trial.Messages, trial.Truncated}, func(t *kit.Table) {
+		Truncated bool   `json:"truncated,omitempty"`
+		Losses    []loss `json:"losses,omitempty"`
+	}{trial.Seen, trial.Trimmed, trial.Messages, trial.Truncated, losses}, func(t *kit.Table) {
 		t.Row("TIMELINES SEEN", "TIMELINES TRIMMED", "MESSAGES TRIMMED")
 		t.Row(trial.Seen, trial.Trimmed, trial.Messages)
-		if trial.Truncated {
+		if text := LossText(trial); text != "" {
 			t.Row("")
-			t.Row("Stopped early: the policy would trim at least this much.")
+			t.Row("It would remove " + text + ".")
 		}
 		if p.ArchiveAfter > 0 {
 			t.Row("")
@@ -204,16 +284,17 @@ func policyListCommand(a *kit.App) *cobra.Command {
 }
 
 func policyRemoveCommand(a *kit.App) *cobra.Command {
-	return &cobra.Command{
+	var yes bool
+	cmd := &cobra.Command{
 		Use:   "remove PREFIX",
 		Short: "Remove the retention policy of a prefix",
-		Args:  cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				return removePolicy(ctx, a, c, args[0])
-			})
-		},
+		Long: `Remove the retention policy of PREFIX. A policy with a shorter prefix may then apply. If that one
+would trim stored messages, the command shows them and asks.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return removePolicy(cmd.Context(), a, args[0], yes) },
 	}
+	cmd.Flags().BoolVar(&yes, "yes", false, yesUsage)
+	return cmd
 }
 
 type policyDocument struct {
@@ -229,6 +310,9 @@ type policyDocument struct {
 	CompactRevisionsAfter string `json:"compact_revisions_after,omitempty"`
 	ArchiveAfter          string `json:"archive_after,omitempty"`
 	KeepHot               uint64 `json:"keep_hot,omitempty,string"`
+
+	Exact      bool `json:"exact,omitempty"`
+	FirstLimit bool `json:"first_limit,omitempty"`
 }
 
 func printPolicies(a *kit.App, policies []tidemark.Policy) error {
@@ -237,6 +321,7 @@ func printPolicies(a *kit.App, policies []tidemark.Policy) error {
 		documents[i] = policyDocument{
 			p.Prefix, ageText(p.MaxAge), p.MaxMessages, p.MaxBytes, p.AckedByAll, p.AckedBy, p.KeepAtLeast,
 			ageText(p.CursorMaxIdle), ageText(p.CompactRevisionsAfter), ageText(p.ArchiveAfter), p.KeepHot,
+			p.Exact, p.FirstLimit,
 		}
 	}
 	archives := slices.ContainsFunc(policies, func(p tidemark.Policy) bool { return p.ArchiveAfter > 0 })
@@ -250,14 +335,29 @@ func printPolicies(a *kit.App, policies []tidemark.Policy) error {
 		}
 		row("PREFIX", "MAX AGE", "MAX MESSAGES", "MAX BYTES", "ACKED BY ALL", "ACKED BY", "KEEP AT LEAST",
 			"CURSOR MAX IDLE", "COMPACT REVISIONS AFTER", "ARCHIVE AFTER", "KEEP HOT")
-		for _, d := range documents {
+		for i, d := range documents {
 			if d.ArchiveAfter != "" {
 				d.KeepHot = cmp.Or(d.KeepHot, tidemark.DefaultKeepHot)
 			}
-			row(d.Prefix, d.MaxAge, d.MaxMessages, d.MaxBytes, d.AckedByAll, d.AckedBy, d.KeepAtLeast,
-				d.CursorMaxIdle, d.CompactRevisionsAfter, d.ArchiveAfter, d.KeepHot)
+			row(d.Prefix+kindText(&policies[i]), d.MaxAge, d.MaxMessages, d.MaxBytes, d.AckedByAll, d.AckedBy,
+				d.KeepAtLeast, d.CursorMaxIdle, d.CompactRevisionsAfter, d.ArchiveAfter, d.KeepHot)
 		}
 	})
+}
+
+// kindText says how a policy matches and how its limits combine, where that could be in doubt.
+func kindText(p *tidemark.Policy) string {
+	var kinds []string
+	if p.NeedsMatch() {
+		kinds = append(kinds, map[bool]string{true: "exact", false: "partial"}[p.Exact])
+	}
+	if p.Limits() > 1 {
+		kinds = append(kinds, map[bool]string{true: "first limit", false: "beyond all limits"}[p.FirstLimit])
+	}
+	if len(kinds) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(kinds, ", ") + ")"
 }
 
 // ageText returns an empty text for an age that is not set.

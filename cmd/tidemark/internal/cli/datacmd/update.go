@@ -18,6 +18,7 @@ func updateCommand(a *kit.App) *cobra.Command {
 	var set, remove []string
 	var timer, lifetime time.Duration
 	var priority string
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "update TIMELINE --set KEY=VALUE… | --remove KEY… | --timer DURATION | --lifetime DURATION",
 		Short: "Change the attributes of a timeline, its timer or its retention",
@@ -26,8 +27,8 @@ func updateCommand(a *kit.App) *cobra.Command {
 With --timer, each later message disappears that long after it was appended. Earlier messages stay as
 they are, and a message keeps its expiry when the timer changes.
 
---lifetime sets the retention: every message is deleted for good at that age. Messages that are older
-already are deleted at once. "tidemark timelines" shows both.`,
+--lifetime sets the retention: every message is deleted for good at that age. If messages are older
+already, the command counts them and asks. "tidemark timelines" shows both.`,
 		Example: `  tidemark update conv/42 --set topic=tides --remove owner
   tidemark update conv/42 --timer 1d
   tidemark update conv/42 --lifetime 1y
@@ -50,6 +51,9 @@ already are deleted at once. "tidemark timelines" shows both.`,
 			if err == nil && cmd.Flags().Changed("timer") {
 				remove, err = addSeconds(attributes, remove, "--timer", tidemark.TimerAttribute, timer)
 			}
+			if err == nil {
+				err = confirmLifetime(cmd, a, tidemark.TimelineID(args[0]), tidemark.LifetimeOf(attributes), yes)
+			}
 			if err != nil {
 				return err
 			}
@@ -63,6 +67,7 @@ already are deleted at once. "tidemark timelines" shows both.`,
 	cmd.Flags().DurationVar(&lifetime, "lifetime", 0, "retention: delete all messages at this age; 0 ends that")
 	cmd.Flags().DurationVar(&timer, "timer", 0, "make later messages disappear after this time; 0 ends that")
 	cmd.Flags().StringVar(&priority, "priority", "", "`priority` of the timeline for devices: high, normal or low")
+	cmd.Flags().BoolVar(&yes, "yes", false, yesUsage)
 	return cmd
 }
 

@@ -9,6 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"tidemark"
+	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/datacmd"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/deployment"
 	"tidemark/cmd/tidemark/internal/exit"
@@ -33,7 +36,7 @@ func deployApplyCommand(a *kit.App, tree CommandTree) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "apply FILE", Short: "Bring the grants, keys and policies of a cluster to what the file says",
 		Long: `Show how the cluster differs from FILE, ask, and add what it lacks. Nothing is replaced without
---replace, or removed without --prune.
+--replace, or removed without --prune. The difference counts the stored messages that would go.
 
 The command signs in with the admin's certificate in the directory. It calls the nodes of FILE,
 unless --endpoints is on the command line.`,
@@ -84,6 +87,9 @@ func applyDeployment(ctx context.Context, a *kit.App, d *deployment.Deployment, 
 	if err != nil {
 		return err
 	}
+	if err := noteLoss(reading, cluster, plan, flags); err != nil {
+		return err
+	}
 	if err := printPlan(a, plan, flags); err != nil {
 		return err
 	}
@@ -94,6 +100,27 @@ func applyDeployment(ctx context.Context, a *kit.App, d *deployment.Deployment, 
 		return nil
 	}
 	return makeChanges(ctx, a, plan, flags)
+}
+
+// noteLoss adds to the plan what its changes of policies would remove. It fails if the cluster would refuse one.
+func noteLoss(ctx context.Context, cluster *client.Client, plan *deployment.Plan, flags applyFlags) error {
+	var policies []tidemark.Policy
+	for _, c := range plan.Changes {
+		if c.Policy != nil && flags.lacks(c.Action) == "" {
+			policies = append(policies, *c.Policy)
+		}
+	}
+	if len(policies) == 0 {
+		return nil
+	}
+	trial, err := datacmd.TryChanges(ctx, cluster, flags.yes, policies...)
+	if err != nil {
+		return fmt.Errorf("nothing was changed: try the policies: %w", err)
+	}
+	if text := datacmd.LossText(trial); text != "" {
+		plan.Notes = append(plan.Notes, "The changes of policies remove, for good, "+text+".")
+	}
+	return nil
 }
 
 func printPlan(a *kit.App, plan *deployment.Plan, flags applyFlags) error {
