@@ -202,7 +202,7 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 test-long: build ## before a release: the race detector, all slow tiers, planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(MAKE) test-race test-sizes test-web test-archive test-sdks test-c test-install test-deploy verify-bench verify-deploy
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
-	$(DEEP) go test -C bench -count=1 -timeout 30m -p 1 ./cmd/internal/suitecmd ./cmd/peers
+	$(DEEP) go test -C bench -count=1 -timeout 30m -p 1 ./cmd/suite ./internal/peers
 	$(DEEP) $(MAKE) gates
 	$(MAKE) test-deep model sim sim-disks sim-bugs store-bugs view-bugs device-model device-bugs sdk-bugs jepsen-bugs selftest-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
 	$(MAKE) test-react test-hermes test-expo test-native

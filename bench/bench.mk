@@ -1,8 +1,6 @@
 # The benchmarks. The Makefile includes this file.
 
 SUBSCRIPTIONS ?= 100000
-PEERS ?=
-GROWTH ?= --dimensions payloads,tails
 AGE ?=
 
 .PHONY: bench bench-all bench-peers bench-growth bench-age bench-tail bench-fanout bench-participants bench-tags \
@@ -14,22 +12,22 @@ bench: ## run the Go benchmarks of all packages
 	go test -run '^$$' -bench . -benchmem ./...
 
 SUITE := go run -C bench ./cmd/suite
-DRAW_DEVICE := go run -C bench ./cmd/device stress --svg ../docs/reference/benchmarks/device.svg
+DRAW_DEVICE := go run -C bench ./cmd/device --svg ../docs/reference/benchmarks/device.svg
 # The sizes of the page. The defaults of the single experiments would take five hours on two cores, and nobody would
 # measure again. The comparison keeps NATS, PostgreSQL and Redis, each also in its fastest form.
 PAGE_SIZES := --aged=10000000 --duration=20s --warmup=15s --plain=2m --participations=1000000 --drill=1024 \
 	--search-messages=500000 --archive-backlog=600000 --archive-rounds=3 --failover-flags=--trials=5 \
 	--rush-flags='--users 5000 --online 1250 --duration 30s --first-rate 200 --large' \
-	--peers-flags='--works append-1,append-256,fanout,read --systems tidemark,nats,nats-default,redis,postgres,postgres-sync'
+	--systems=tidemark,nats,nats-default,redis,postgres,postgres-sync
 bench-all: ## write every table of docs/reference/benchmarks.md, in about 80 minutes; it continues where it stopped; BENCHFLAGS=flags
 	$(SUITE) all --resume --page ../docs/reference/benchmarks.md $(PAGE_SIZES) $(BENCHFLAGS)
 	$(DRAW_DEVICE)
 
-bench-peers: ## compare with other systems, and write docs/reference/benchmarks.md; PEERS=flags, such as PEERS=--resume
-	go run -C bench ./cmd/peers $(PEERS)
+bench-peers: ## compare with other systems in all workloads, and write the page's tables of four; BENCHFLAGS=--resume
+	$(SUITE) peers --page ../docs/reference/benchmarks.md $(BENCHFLAGS)
 
-bench-growth: ## measure what growth costs, and write docs/reference/benchmarks.md; GROWTH=flags, such as GROWTH="--dimensions tails"
-	go run -C bench ./cmd/growth --markdown ../docs/reference/benchmarks.md $(GROWTH)
+bench-growth: ## measure what larger payloads and more tails cost, and write their tables; BENCHFLAGS=growth-messages adds that experiment
+	$(SUITE) growth-payloads growth-tails --page ../docs/reference/benchmarks.md $(BENCHFLAGS)
 
 bench-age: ## measure what a store's age costs, in about an hour; AGE=flags, such as AGE="--baseline FILE"
 	$(SUITE) age $(AGE)

@@ -36,13 +36,6 @@ const (
 func (s *System) Describe() system.Description {
 	return system.Description{
 		Name: "etcd", Title: "etcd", Nodes: nodes,
-		Acknowledged: "fsynced by a majority and applied",
-		Retry:        "not recognized: the key is new for each message",
-		Config: "Three members with the default configuration, but room for 8 GiB of data. " +
-			"Append: a put of a new key `tl/N/ID`: without a " +
-			"counter and a check of the message id, which a transaction would add. " +
-			"Four connections, to the leader; for serializable ranges, which any member answers by itself, to " +
-			"all members in turn.",
 		Ways: map[system.Kind][]string{
 			system.Append: {wayPut},
 			system.Steady: {wayPut},

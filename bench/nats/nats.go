@@ -42,15 +42,6 @@ const (
 func (s *System) Describe() system.Description {
 	d := system.Description{
 		Name: "nats", Title: "NATS JetStream (`sync_interval: always`)", Nodes: nodes,
-		Acknowledged: "fsynced by a majority",
-		Retry:        "recognized by its message id for two minutes",
-		Config: "Three `nats-server` with routes on loopback and `jetstream { sync_interval: always }`; one file " +
-			"stream of `tl.>` with `Replicas: 3`, `Duplicates: 2m` and `AllowDirect`. " +
-			"One connection, to the node that leads the stream. Publish: `PublishMsg` with a message id; 4,096 " +
-			"in flight and the steady load: `PublishMsgAsync`. " +
-			"Reads: a direct get of a batch of one subject, or a pull consumer of one subject that is made for " +
-			"two pages and fetches 100 twice; the messages of a subject lie among those of all others. " +
-			"Tail: one ordered consumer of all subjects.",
 		Ways: map[system.Kind][]string{
 			system.Append:    {wayPublish},
 			system.Pipelined: {wayPublish},
@@ -60,10 +51,8 @@ func (s *System) Describe() system.Description {
 		},
 	}
 	if !s.SyncAlways {
-		d.Name, d.Title, d.NotDurable = "nats-default", "NATS JetStream (default sync)", true
-		d.Acknowledged = "in the page caches of a majority; fsynced within two minutes"
-		d.Config = "The same without `sync_interval`, which then is two minutes. Reads are not measured again, " +
-			"because they do not depend on it."
+		d.Name, d.Title = "nats-default", "NATS JetStream (default sync), **not durable**"
+		// Reads do not depend on fsyncs.
 		delete(d.Ways, system.Read)
 		delete(d.Ways, system.Tail)
 	}

@@ -42,9 +42,6 @@ func (s *System) Describe() system.Description {
 	if s.Standbys {
 		return system.Description{
 			Name: "postgres-sync", Title: "PostgreSQL (synchronous standby)", Nodes: 3,
-			Acknowledged: "fsynced by the primary and by one standby",
-			Retry:        retry,
-			Config:       "The same with two streaming standbys and `synchronous_standby_names = 'ANY 1 (s1, s2)'`.",
 			Ways: map[system.Kind][]string{
 				system.Append: {wayInsert}, system.Steady: {wayInsert}, system.Day: {wayDay},
 			},
@@ -52,20 +49,11 @@ func (s *System) Describe() system.Description {
 	}
 	return system.Description{
 		Name: "postgres", Title: "PostgreSQL (one node)", Nodes: 1,
-		Acknowledged: "fsynced by the only node",
-		Retry:        retry,
-		Config: "`fsync=on`, `synchronous_commit=on`, `shared_buffers=1GB`, the rest as by default. One " +
-			"statement adds 1 to the counter of the timeline and inserts the message, with a primary key of " +
-			"timeline " +
-			"and number and a unique index of timeline and message id. A pool of up to 64 connections (256 do no " +
-			"more), prepared statements.",
 		Ways: map[system.Kind][]string{
 			system.Append: {wayInsert}, system.Steady: {wayInsert}, system.Read: {waySelect},
 		},
 	}
 }
-
-const retry = "refused by the unique index, for as long as the message is kept"
 
 // Prepare implements system.System.
 func (s *System) Prepare(ctx context.Context, _ system.Env) (version string, err error) {

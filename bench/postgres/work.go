@@ -32,8 +32,7 @@ FROM generate_series(1, $1::int) m, generate_series(0, $2::int - 1) n
 ORDER BY m, n`
 )
 
-// poolSize is the largest number of connections. 256 were measured to be no faster, with longer
-// tails and twice the memory.
+// poolSize is the largest number of connections. 256 are no faster, and have longer tails and twice the memory.
 const poolSize = 64
 
 func timeline(n int) string { return "tl/" + strconv.Itoa(n) }

@@ -11,8 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // Usage is the resource usage of processes and their children, living and dead, since they started.
@@ -52,19 +50,6 @@ func ReadUsage(pids []int) (Usage, error) {
 		}
 	}
 	return u, nil
-}
-
-// ExactCPU returns the CPU time of the processes, without their children. It is not rounded to ticks.
-func ExactCPU(pids []int) (sum time.Duration, err error) {
-	for _, pid := range pids {
-		var used unix.Timespec
-		clock := int32(^pid<<3 | 2) // as clock_getcpuclockid(3) returns it
-		if err := unix.ClockGettime(clock, &used); err != nil {
-			return 0, fmt.Errorf("read CPU time of process %d: %w", pid, err)
-		}
-		sum += time.Duration(used.Nano())
-	}
-	return sum, nil
 }
 
 // LargestMemory returns the resident memory of the largest node. If a node has several processes,

@@ -37,22 +37,11 @@ func (s *System) Describe() system.Description {
 	if s.Replicated {
 		return system.Description{
 			Name: "redis-wait", Title: "Redis Streams (2 replicas, WAIT 1)", Nodes: 1 + replicas,
-			Acknowledged: "fsynced by the primary and received, not fsynced, by one replica",
-			Retry:        "not recognized",
-			Config: "A primary and two replicas, each with `appendonly yes`, `appendfsync always` and no RDB " +
-				"snapshots. One connection for each caller, " +
-				"because WAIT blocks its connection: XADD and WAIT 1 in one pipeline. Steady load: four " +
-				"connections; the messages that are due share a pipeline and its WAIT 1.",
 			Ways: map[system.Kind][]string{system.Append: {wayXAdd}, system.Steady: {wayXAdd}},
 		}
 	}
 	return system.Description{
 		Name: "redis", Title: "Redis Streams (one node)", Nodes: 1,
-		Acknowledged: "fsynced by the only node",
-		Retry:        "not recognized",
-		Config: "One `redis-server` with `appendonly yes`, `appendfsync always` and no RDB snapshots; one stream " +
-			"for each timeline, all of it in memory. " +
-			"The client, rueidis, puts concurrent calls on four pipelined connections.",
 		Ways: map[system.Kind][]string{
 			system.Append: {wayXAdd}, system.Steady: {wayXAdd}, system.Read: {wayXRange},
 		},

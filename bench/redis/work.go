@@ -125,8 +125,8 @@ const (
 )
 
 // publish returns a driver for one publisher. Messages that are due while its connections wait for
-// replicas share the next pipeline and its WAIT. A connection for each message under way was measured
-// to be slower: the primary is then busy with connections.
+// replicas share the next pipeline and its WAIT. A connection for each message in flight is
+// slower: the primary is then busy with connections.
 func publish(ctx context.Context, client rueidis.Client, work *system.Work) *system.Driver {
 	due := make(chan chan<- error, work.Callers)
 	var publishing sync.WaitGroup

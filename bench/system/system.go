@@ -17,22 +17,13 @@ import (
 // here.
 var ErrNotInstalled = errors.New("not installed")
 
-// Description is what the report says about a system.
+// Description describes a system. The page of the benchmarks says by hand what it guarantees, and how it is configured.
 type Description struct {
 	// Name is the name for --systems, and Title the one in tables.
 	Name  string
 	Title string
-	// Ours marks Tidemark, and Ceiling the upper bound of Tidemark's rate.
-	Ours, Ceiling bool
-	// NotDurable says that a power failure can lose acknowledged messages.
-	NotDurable bool
 	// Nodes is the number of servers.
 	Nodes int
-	// Acknowledged says what is guaranteed for an acknowledged message, and Retry what happens to a
-	// message that is sent again.
-	Acknowledged, Retry string
-	// Config is how it is configured and driven.
-	Config string
 	// Ways are the ways in which it does each kind of work; other kinds are not measured. The first
 	// one is the way that its makers recommend.
 	Ways map[Kind][]string
@@ -49,8 +40,15 @@ type System interface {
 	Start(ctx context.Context, dir string) (Cluster, error)
 }
 
-// Cluster is a set of running servers.
+// Cluster is the servers that a System has started.
 type Cluster interface {
+	Servers
+	// Stop stops the servers. Their data is not needed any more.
+	Stop() error
+}
+
+// Servers are running servers.
+type Servers interface {
 	// PIDs returns the process id of each node.
 	PIDs() []int
 	// Fill writes the backlog of the work's timelines, in an order as if the messages had arrived in
@@ -58,8 +56,6 @@ type Cluster interface {
 	Fill(ctx context.Context, work *Work) error
 	// Open prepares one of Description.Ways to do the work. ctx lasts until the driver is closed.
 	Open(ctx context.Context, work *Work, way string) (*Driver, error)
-	// Stop stops the servers. Their data is not needed any more.
-	Stop() error
 }
 
 // Driver does a work in one way.
@@ -85,24 +81,14 @@ type Env struct {
 	Module, Build string
 }
 
-// GoBuild builds a main package into Build. from is the directory, relative to Module, in which pkg
-// is resolved.
-func (e Env) GoBuild(ctx context.Context, from, pkg, name string, flags ...string) (string, error) {
-	binary := filepath.Join(e.Build, name)
-	args := append(append([]string{"build", "-o", binary}, flags...), pkg)
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir = filepath.Join(e.Module, from)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build %s: %w\n%s", pkg, err, out)
-	}
-	return binary, nil
-}
-
 // BuildServer builds a server of the module servers, whose root package it is, and returns the
 // module's version with the program.
 func (e Env) BuildServer(ctx context.Context, module, name string) (binary, version string, err error) {
-	if binary, err = e.GoBuild(ctx, "servers", module, name); err != nil {
-		return "", "", err
+	binary = filepath.Join(e.Build, name)
+	cmd := exec.CommandContext(ctx, "go", "build", "-o", binary, module)
+	cmd.Dir = filepath.Join(e.Module, "servers")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return "", "", fmt.Errorf("build %s: %w\n%s", module, err, out)
 	}
 	info, err := buildinfo.ReadFile(binary)
 	if err != nil {

@@ -68,7 +68,7 @@ func (k Kind) Each() int {
 
 // Work is something that is measured.
 type Work struct {
-	// Name is the name for --works, and Title the one in the report.
+	// Name follows "peers-" in the name of its experiment, and Title describes it in the report.
 	Name, Title string
 	Kind        Kind
 	// Timelines are appended to or read at random. Each has Backlog messages before. A Day has
@@ -89,7 +89,7 @@ type Work struct {
 }
 
 // Warmup is how long calls are made before they are measured.
-const Warmup = 3 * time.Second
+func (w *Work) Warmup() time.Duration { return min(3*time.Second, w.Duration/2) }
 
 // Works returns all works, in the order in which they are measured.
 func Works() []Work {
@@ -101,7 +101,7 @@ func Works() []Work {
 		steadyRate  = 12_000
 		steadyLimit = 2_048
 	)
-	oursAndNATS := []string{"tidemark", "baseline", "nats"}
+	oursAndNATS := []string{"tidemark", "nats"}
 	return []Work{
 		{Name: "append-1", Title: "Append, 1 caller", Kind: Append, Callers: 1, Timelines: few, Duration: round},
 		{Name: "append-64", Title: "Append, 64 callers", Kind: Append, Callers: 64, Timelines: few, Duration: round},
@@ -125,8 +125,8 @@ func Works() []Work {
 			Name: "steady-100k", Title: "Steady 12,000 appends a second, 100,000 timelines", Kind: Steady,
 			Callers: steadyLimit, Rate: steadyRate, Timelines: 100_000, Backlog: 1,
 			Duration: 270 * time.Second, Long: true,
-			// The ceiling keeps no timelines, and without fsyncs it is no effort to be steady.
-			Only: []string{"tidemark", "baseline", "nats", "etcd", "redis", "redis-wait", "postgres", "postgres-sync"},
+			// Without fsyncs it is no effort to be steady.
+			Only: []string{"tidemark", "nats", "etcd", "redis", "redis-wait", "postgres", "postgres-sync"},
 		},
 		{Name: "fanout", Title: "Fan-out to 500 inboxes, 16 callers", Kind: FanOut, Callers: 16, Duration: round},
 		{

@@ -11,6 +11,7 @@ import (
 	words "tidemark"
 	"tidemark/bench/system"
 	"tidemark/client"
+	"tidemark/internal/testbed/load"
 	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -28,8 +29,8 @@ const (
 	fillBatch = 1000
 )
 
-// Fill implements system.Cluster.
-func (c *cluster) Fill(ctx context.Context, work *system.Work) error {
+// Fill implements system.Servers.
+func (c *Servers) Fill(ctx context.Context, work *system.Work) error {
 	sdk, err := client.New(c.Endpoints())
 	if err != nil {
 		return err
@@ -45,8 +46,8 @@ func (c *cluster) Fill(ctx context.Context, work *system.Work) error {
 	})
 }
 
-// Open implements system.Cluster.
-func (c *cluster) Open(ctx context.Context, work *system.Work, way string) (*system.Driver, error) {
+// Open implements system.Servers.
+func (c *Servers) Open(ctx context.Context, work *system.Work, way string) (*system.Driver, error) {
 	sdk, err := client.New(c.Endpoints())
 	if err != nil {
 		return nil, err
@@ -60,14 +61,14 @@ func (c *cluster) Open(ctx context.Context, work *system.Work, way string) (*sys
 		d.Call = readPage(work, sdk, client.Linearizable())
 	case way == wayLocal:
 		d.Call = readPage(work, sdk, client.Local(0))
-	case way != waySDK:
+	case way != WaySDK:
 		err = system.UnknownWay(work, way)
 	case work.Kind == system.Tail:
 		d.CatchUp = func(ctx context.Context) error { return catchUp(ctx, work, sdk) }
 	case work.Kind == system.FanOut:
 		d.Call, err = fanOut(ctx, sdk)
 	case work.Kind == system.Day:
-		d.Simulate = c.simulate(work)
+		d.Simulate = func(ctx context.Context, l load.Load) (measure.Run, error) { return c.day(ctx, work.Users, l) }
 	default:
 		d.Call = func(ctx context.Context, _ int) error {
 			_, err := sdk.Append(ctx, draft(work.AnyTimeline()))

@@ -3,6 +3,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -13,7 +14,6 @@ func main() { tool.Main(command()) }
 
 func command() *cobra.Command {
 	var cfg config
-	var binary tool.Binary
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Kill a leader in the middle of an import, and show that nothing is lost",
@@ -26,17 +26,18 @@ It ends with "demo: OK", and leaves nothing running.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg.out = cmd.OutOrStdout()
-			if err := binary.Use(cmd.Context(), func(path, _ string) error {
-				cfg.binary = path
-				return run(cmd.Context(), cfg)
-			}); err != nil {
+			var err error
+			if cfg.binary, err = filepath.Abs(cfg.binary); err != nil { // nodes run in other directories
+				return err
+			}
+			if err := run(cmd.Context(), cfg); err != nil {
 				return err
 			}
 			fmt.Fprintln(cfg.out, "demo: OK")
 			return nil
 		},
 	}
-	binary.Register(cmd)
+	cmd.Flags().StringVar(&cfg.binary, "binary", "../bin/tidemark", "`file` of the tidemark to run")
 	cmd.Flags().StringVar(&cfg.input, "input", "../testdata/irc-sample.jsonl.gz", "`file` of messages to import")
 	cmd.Flags().StringArrayVar(&cfg.nodeArgs, "node-arg", nil,
 		"one more `argument` for each node, such as --log-store=boltdb; may be repeated")

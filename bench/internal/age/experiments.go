@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
+	"tidemark/bench/internal/peers"
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/nats"
 	"tidemark/bench/postgres"
@@ -107,23 +110,37 @@ func (c *config) join() suite.Experiment {
 	}
 }
 
+// workNamed returns a workload of the comparison with other systems.
+func workNamed(name string, d time.Duration) system.Work {
+	works := system.Works()
+	work := works[slices.IndexFunc(works, func(w system.Work) bool { return w.Name == name })]
+	work.Duration = d
+	return work
+}
+
+// rateAs records the rate under that name, and the p99.
+func rateAs(name string) peers.Recorder {
+	return func(t *suite.Turn, m peers.Measured) {
+		t.Record(name, suite.Number, m.PerSecond)
+		t.RecordTime("p99", m.Latency.P99)
+	}
+}
+
 // plainAppends drives both systems by the same code.
 func (c *config) plainAppends() suite.Experiment {
 	work := workNamed("append-1m", c.plain)
 	work.Timelines = c.conversations
 	work.Callers = c.callers
 	work.Backlog = 0
-	current := func(ctx context.Context, t *suite.Turn) error {
-		return peer(ours, appendRate, built{tidemark.NewBaseline(t.Build.Path)}, work).Load(ctx, t)
-	}
+	synced := &nats.System{SyncAlways: true}
 	return suite.Experiment{
 		Name: "age-plain",
 		Method: fmt.Sprintf("Each system starts empty, on three nodes. For %v, %d callers append %d random bytes "+
 			"with a message id to one of %s evenly chosen timelines. NATS JetStream has an fsync for each message.",
 			c.plain, c.callers, system.Payload, count(c.conversations)),
 		Variants: []suite.Variant{
-			{Name: ours, Standalone: true, Load: current},
-			peer("NATS", appendRate, &nats.System{SyncAlways: true}, work),
+			peers.Ours(ours, work, tidemark.WaySDK, rateAs(appendRate)),
+			peers.Other("NATS", synced, work, synced.Describe().Ways[work.Kind][0], rateAs(appendRate)),
 		},
 		Reference:       "NATS",
 		WithoutBaseline: true,
@@ -133,7 +150,7 @@ func (c *config) plainAppends() suite.Experiment {
 
 func (c *config) day() suite.Experiment {
 	work := workNamed("day-closed", c.duration)
-	day := func(c *cluster, ctx context.Context) error { return c.measureDay(ctx, work) }
+	replicated, record := &postgres.System{Standbys: true}, rateAs("operations/s")
 	return suite.Experiment{
 		Name: "age-day",
 		Method: fmt.Sprintf("`tidemark bench mixed` with %s users and %d callers runs for %v on a store with %s "+
@@ -141,8 +158,8 @@ func (c *config) day() suite.Experiment {
 			count(work.Users), work.Callers, c.duration, count(c.aged)),
 		Fill: c.store(c.aged),
 		Variants: []suite.Variant{
-			{Name: ours, Load: c.on(day)},
-			peer("PostgreSQL", "operations/s", &postgres.System{Standbys: true}, work),
+			peers.Ours(ours, work, tidemark.WaySDK, record),
+			peers.Other("PostgreSQL", replicated, work, replicated.Describe().Ways[work.Kind][0], record),
 		},
 		Reference: "PostgreSQL",
 		Goals:     []suite.Goal{{Figure: "operations/s", Variant: ours, Over: "PostgreSQL", AtLeast: 2}},

@@ -3,10 +3,8 @@ package experiments
 import (
 	"cmp"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"time"
 
 	"tidemark/bench/internal/suite"
@@ -83,19 +81,12 @@ func (m *mix) onTidemark(consistency string) suite.Work {
 	}
 }
 
-func (m *mix) onPostgres(ctx context.Context, t *suite.Turn) (err error) {
+func (m *mix) onPostgres(ctx context.Context, t *suite.Turn) error {
 	s := &postgres.System{Standbys: true}
-	if _, err := s.Prepare(ctx, system.Env{}); err != nil {
-		return err
-	}
-	if err := os.Chmod(t.Dir, 0o755); err != nil { // the servers may run as another user
-		return err
-	}
-	cluster, err := s.Start(ctx, t.Dir)
+	cluster, err := t.StartOther(ctx, s)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, cluster.Stop()) }()
 	for _, callers := range mixCallers {
 		work := &system.Work{Kind: system.Day, Users: m.users, Callers: callers}
 		driver, err := cluster.Open(ctx, work, s.Describe().Ways[system.Day][0])

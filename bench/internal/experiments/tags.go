@@ -140,7 +140,7 @@ func threadPages(round time.Duration, many int) suite.Experiment {
 			"backup.", threadReplies, reads.Callers, reads.Duration),
 		Cluster:   suite.Cluster{Nodes: 1},
 		Variants:  []suite.Variant{among(fewMessages), among(many)},
-		Reference: count(fewMessages), Rounds: 3, WithoutBaseline: true,
+		Reference: count(fewMessages), Rounds: 3, UnpublishedBaseline: true,
 		Goals: []suite.Goal{{Figure: cpu, Variant: count(many), Over: count(fewMessages), AtMost: 2}},
 	}
 }

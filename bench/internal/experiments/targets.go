@@ -5,7 +5,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,29 +14,16 @@ import (
 	"tidemark/bench/internal/suite"
 )
 
-// These commands have their own rounds, and write their own sections. Each is a group of its own, so other flags for
-// one of them do not make a resumed run repeat the others.
-var (
-	Peers = program("peers", "go run -C bench ./cmd/peers --resume", func(page string) []string {
-		return []string{"--out", page, "--json", filepath.Join(filepath.Dir(page), "turns.json")}
-	})
-	Growth = program("growth", "go run -C bench ./cmd/growth", func(page string) []string {
-		return []string{"--dimensions", "payloads,tails", "--markdown", page}
-	})
-	Failover = program("failover", "go run ./jepsen/cmd/jepsen failover", func(page string) []string {
-		return []string{"--trials", "20", "--targets=false", "--publish", page}
-	})
-)
-
-func program(name, command string, args func(page string) []string) suite.Group {
-	return func(set *flag.FlagSet) func() ([]suite.Experiment, error) {
-		more := set.String(name+"-flags", "", "more `flags` of "+command)
-		words := func(page string) []string {
-			return slices.Concat(strings.Fields(command), args(page), strings.Fields(*more))
-		}
-		return func() ([]suite.Experiment, error) {
-			return []suite.Experiment{{Name: name, WorkingTree: true, Command: words}}, nil
-		}
+// Failover runs the fault harness, which has its own rounds and writes its own section.
+func Failover(set *flag.FlagSet) func() ([]suite.Experiment, error) {
+	const command = "go run ./jepsen/cmd/jepsen failover"
+	more := set.String("failover-flags", "", "more `flags` of "+command)
+	words := func(page string) []string {
+		own := []string{"--trials", "20", "--targets=false", "--publish", page}
+		return slices.Concat(strings.Fields(command), own, strings.Fields(*more))
+	}
+	return func() ([]suite.Experiment, error) {
+		return []suite.Experiment{{Name: "failover", WorkingTree: true, Command: words}}, nil
 	}
 }
 

@@ -7,10 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"tidemark/bench/system"
 	"tidemark/internal/testbed/load"
 	"tidemark/internal/testbed/localcluster"
 	"tidemark/internal/testbed/measure"
@@ -167,20 +169,50 @@ func (t *Turn) KillAndStart(ctx context.Context) (time.Duration, error) {
 // Settle waits until the nodes have ended their compactions and filled their filters.
 func (t *Turn) Settle(ctx context.Context) error { return t.Plan.AwaitCompactions(ctx, Patience) }
 
-// Erase has the nodes do now what they otherwise do within --erase-within, if their release can. Then it settles.
+// Erase has the nodes do now what they otherwise do within --erase-within. Then it settles.
 func (t *Turn) Erase(ctx context.Context) error {
-	metrics, err := t.Plan.ReadMetrics(ctx, t.Plan.HTTP[0])
-	if err != nil {
+	erasing, cancel := context.WithTimeout(ctx, longPatience)
+	defer cancel()
+	if _, err := t.SDK.Cluster().Erase(erasing, nil); err != nil {
 		return err
 	}
-	if metrics["tidemark_erasure_pending_seconds"] != nil {
-		erasing, cancel := context.WithTimeout(ctx, longPatience)
-		defer cancel()
-		if _, err := t.SDK.Cluster().Erase(erasing, nil); err != nil {
-			return err
-		}
-	}
 	return t.Settle(ctx)
+}
+
+// StartOther starts another system without data, for a Standalone variant. Its servers stop with the turn, and their
+// data is removed also after a failure. The error wraps system.ErrNotInstalled if the system is missing.
+func (t *Turn) StartOther(ctx context.Context, s system.System) (system.Servers, error) {
+	version, err := s.Prepare(ctx, system.Env{Module: filepath.Join(t.runner.Repository, "bench"), Build: t.runner.Dir})
+	if err != nil {
+		return nil, err
+	}
+	name, _, _ := strings.Cut(s.Describe().Title, " (")
+	t.measured.Version = name + " " + version
+	dirs, err := system.Dirs(t.Dir, "other")
+	if err != nil {
+		return nil, err
+	}
+	t.Defer(func() error { return os.RemoveAll(dirs[0]) })
+	// The servers may run as another user.
+	if err := errors.Join(os.Chmod(t.Dir, 0o755), os.Chmod(dirs[0], 0o755), syncDisk(t.Dir)); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
+	cluster, err := s.Start(ctx, dirs[0])
+	if err == nil {
+		t.Defer(cluster.Stop)
+	}
+	return cluster, err
+}
+
+// Join describes another node with the flags of the others. It does not start the node.
+func (t *Turn) Join() (*localcluster.Node, error) {
+	node, err := t.Cluster.Join()
+	if err == nil {
+		node.Args = append(node.Args, t.serveFlags...)
+	}
+	return node, err
 }
 
 // AddNode starts another node, and returns the time until it votes. It calls meanwhile, which may be nil, again and
@@ -190,7 +222,6 @@ func (t *Turn) AddNode(ctx context.Context, meanwhile func(context.Context) erro
 	if err != nil {
 		return 0, err
 	}
-	node.Args = append(node.Args, t.serveFlags...)
 	if err := node.Start(); err != nil {
 		return 0, err
 	}

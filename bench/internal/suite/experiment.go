@@ -10,7 +10,7 @@ import (
 	"tidemark"
 )
 
-// Experiment is one table of the report.
+// Experiment is one section of the report.
 type Experiment struct {
 	// Name marks its place in a page, and names its files. The part before a hyphen selects it with its siblings.
 	Name string
@@ -22,15 +22,20 @@ type Experiment struct {
 	// Cluster and Fill are those of each variant that has none of its own.
 	Cluster Cluster
 	Fill    Fill
-	// Variants are the columns of the table.
+	// Variants are the columns of the table, unless there are Tables.
 	Variants []Variant
+	// Tables replace the table that has a column for each variant. Charts need at least one of them.
+	Tables []Table
+	Charts []Chart
 	// Shared lets the variants of a round follow each other on one cluster. Otherwise each gets a new one.
 	Shared bool
 	// Reference names the variant by which the others are divided. It is empty for no ratios.
 	Reference string
 	// Rounds is how often each variant is measured; 0 for once.
 	Rounds int
-	// WithoutBaseline measures only the current build, for example if older ones lack a call of the load.
+	// Unpublished has no place in the page, and "all" does not select it.
+	Unpublished bool
+	// WithoutBaseline measures only the current build.
 	WithoutBaseline bool
 	// UnpublishedBaseline compares with the baseline only on the terminal, and not in the page or its chart.
 	UnpublishedBaseline bool
@@ -98,8 +103,8 @@ type Goal struct {
 type Group func(*flag.FlagSet) func() ([]Experiment, error)
 
 // Within returns an error that names the flag, unless its value is in the range.
-func Within[T int | time.Duration](flag string, value, least, most T) error {
-	if value < least || value > most {
+func Within[T int | float64 | time.Duration](flag string, value, least, most T) error {
+	if !(value >= least && value <= most) { // also not a number
 		return tidemark.Invalid(flag, "must be %v to %v; it is %v", least, most, value)
 	}
 	return nil

@@ -39,7 +39,7 @@ func (r report) value(c column, figure string) (spread, bool) {
 	return r.series(c.of, figure).over(r.series(c.divisor, figure))
 }
 
-// tables returns one table of the variants, and one that compares the builds if there are two.
+// tables returns the tables of the variants, and one that compares the builds if there are two.
 func (r report) tables() string {
 	var figures, ratios, builds []column
 	reference := contender{r.experiment.Reference, Current}
@@ -54,7 +54,14 @@ func (r report) tables() string {
 				column{v.Name + " ÷ baseline", current, baseline})
 		}
 	}
-	text := r.table(append(figures, ratios...)) + r.table(builds)
+	text := ""
+	if len(r.experiment.Tables) == 0 {
+		text = r.table(append(figures, ratios...))
+	}
+	for _, t := range r.experiment.Tables {
+		text += r.rows(t)
+	}
+	text += r.table(builds)
 	for _, m := range r.Turns {
 		if m.Missing && m.Round == 1 {
 			text += m.Variant + " is not installed.\n\n"
@@ -130,8 +137,12 @@ func (r report) goals() (text string) {
 // origin says what has measured, where, and how to do it again.
 func (r report) origin() string {
 	rounds := 0
+	var others []string
 	for _, m := range r.Turns {
 		rounds = max(rounds, m.Round)
+		if m.Version != "" && !slices.Contains(others, ", "+m.Version) {
+			others = append(others, ", "+m.Version)
+		}
 	}
 	text := "One round."
 	if rounds > 1 {
@@ -141,14 +152,23 @@ func (r report) origin() string {
 	if len(r.Builds) > 1 {
 		text += ", baseline " + r.Builds[1].Version
 	}
+	text += strings.Join(others, "")
 	m := r.Machine
 	return fmt.Sprintf("%s; %s, %d cores, %.0f GiB, data on %s.\n\n    go run -C bench ./cmd/suite %s\n\n", text,
 		m.Processor, m.Cores, float64(m.Memory)/(1<<30), m.FileSystem,
 		strings.Join(append([]string{r.Experiment}, r.Flags...), " "))
 }
 
-// charts draws the curves of the first round.
+// charts draws the medians of the tables and of percentiles, and other curves as in the first round.
 func (r report) charts() (charts []plot.Chart) {
+	for _, t := range r.experiment.Tables {
+		if t.RankBy != "" && len(r.experiment.Variants) > 1 {
+			charts = append(charts, r.bars(t))
+		}
+	}
+	for _, c := range r.experiment.Charts {
+		charts = append(charts, r.lines(c))
+	}
 	var titles []string
 	for _, m := range r.Turns {
 		for _, c := range m.Curves {
@@ -170,11 +190,14 @@ func (r report) chart(like Curve) plot.Chart {
 		if m.Round != 1 || at < 0 {
 			continue
 		}
-		line := plot.Line{Name: m.Variant, Class: plot.Class(i)}
+		line := plot.Line{Name: withoutMarkdown(m.Variant), Class: plot.Class(i)}
 		if m.Build == Baseline {
 			line.Name += ", baseline"
 		}
-		for _, p := range m.Curves[at].Points {
+		for n, p := range m.Curves[at].Points {
+			if like.X == Percentile { // each round has the same ones
+				p[1] = r.medianPoint(m.contender, like.Title, n)
+			}
 			line.Points = append(line.Points, plot.Point{X: p[0], Y: p[1]})
 			lastX = max(lastX, p[0])
 			ys = append(ys, p[1])
@@ -186,20 +209,45 @@ func (r report) chart(like Curve) plot.Chart {
 	if like.X == Nanoseconds && lastX > float64(time.Minute) {
 		chart.X = plot.Time(time.Duration(lastX))
 	}
+	if like.X == Percentile {
+		chart.X, chart.Width, chart.Height = plot.Percentiles(), 900, 400
+	}
 	return chart
 }
 
-// write writes the page and the chart of the experiment into its folder.
-func (r report) write(folder string) error {
+// medianPoint returns the median over the rounds of the Y of a curve's n-th point.
+func (r report) medianPoint(c contender, title string, n int) float64 {
+	s := series{}
+	for _, m := range r.Turns {
+		for _, curve := range m.Curves {
+			if m.contender == c && curve.Title == title {
+				s[m.Round] = curve.Points[n][1]
+			}
+		}
+	}
+	all, _ := s.spread()
+	return all.median
+}
+
+// write writes the section of the experiment into a page, and its chart beside it.
+func (r report) write(page string) error {
 	text := "\n" + r.Method + "\n\n" + r.tables()
 	if charts := r.charts(); len(charts) > 0 {
 		picture := chartsDir + "/" + r.Experiment + ".svg"
-		if err := os.WriteFile(filepath.Join(folder, picture), plot.File(1, charts...), 0o644); err != nil {
+		columns, caption := 1, "The first round"
+		if len(r.experiment.Tables) > 0 {
+			caption = "The figures as charts"
+		}
+		if len(r.experiment.Charts) > 0 {
+			columns = 3
+		}
+		file := filepath.Join(filepath.Dir(page), picture)
+		if err := os.WriteFile(file, plot.File(columns, charts...), 0o644); err != nil {
 			return err
 		}
-		text += fmt.Sprintf("![The first round](%s)\n\n", picture)
+		text += fmt.Sprintf("![%s](%s)\n\n", caption, picture)
 	}
-	return marked.Write(filepath.Join(folder, pageFile), r.Experiment, r.Experiment, text+r.origin())
+	return marked.Write(page, r.Experiment, r.Experiment, text+r.origin())
 }
 
 var section = regexp.MustCompile(`(?s)<!-- measured: (\S+) -->\n(.*?)<!-- end of \S+ -->\n`)

@@ -9,8 +9,6 @@ import (
 	"os"
 	"slices"
 	"time"
-
-	"tidemark/bench/result"
 )
 
 // Unit says what the value of a figure counts.
@@ -21,6 +19,10 @@ const (
 	Number      Unit = "number"
 	Nanoseconds Unit = "ns"
 	Bytes       Unit = "bytes"
+	// Rate is a Number that is rounded to three digits, and at most to thousands.
+	Rate Unit = "rate"
+	// Percentile is only for the X of a curve.
+	Percentile Unit = "percentile"
 )
 
 // Figure is a row of the table, as one turn has measured it.
@@ -44,11 +46,11 @@ func (c *Curve) Add(x, y float64) { c.Points = append(c.Points, [2]float64{x, y}
 
 // setup is all that turns must have in common to stand in one table.
 type setup struct {
-	Experiment string         `json:"experiment"`
-	Method     string         `json:"method"`
-	Flags      []string       `json:"flags"`
-	Builds     []Build        `json:"builds"`
-	Machine    result.Machine `json:"machine"`
+	Experiment string   `json:"experiment"`
+	Method     string   `json:"method"`
+	Flags      []string `json:"flags"`
+	Builds     []Build  `json:"builds"`
+	Machine    Machine  `json:"machine"`
 }
 
 // fingerprint is short enough for the name of a file.
@@ -76,13 +78,14 @@ type measured struct {
 	// Round counts from 1.
 	Round int `json:"round"`
 	// Missing says that the system is not installed.
-	Missing bool     `json:"missing,omitempty"`
+	Missing bool `json:"missing,omitempty"`
+	// Version names the other system that the turn has started, with its version.
+	Version string   `json:"version,omitempty"`
 	Figures []Figure `json:"figures"`
 	Curves  []Curve  `json:"curves,omitempty"`
 }
 
-// load adds what an earlier run has saved, if there was one. It leaves out a missing system, which may be installed
-// by now.
+// load adds what an earlier run has saved, if there was one.
 func (r *results) load(file string) error {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -94,7 +97,6 @@ func (r *results) load(file string) error {
 	if err := json.Unmarshal(text, r); err != nil {
 		return fmt.Errorf("%s: %w; remove it to measure anew", file, err)
 	}
-	r.Turns = slices.DeleteFunc(r.Turns, func(m measured) bool { return m.Missing })
 	return nil
 }
 
@@ -110,8 +112,26 @@ func (r *results) save(file string) error {
 	return os.Rename(file+".new", file)
 }
 
+// dropBaseline leaves what the page may show.
+func (r *results) dropBaseline(e *Experiment) {
+	if e.UnpublishedBaseline {
+		r.Builds = r.Builds[:1]
+		r.Turns = slices.DeleteFunc(r.Turns, func(m measured) bool { return m.Build == Baseline })
+	}
+}
+
 func (r *results) has(round int, c contender) bool {
 	return slices.ContainsFunc(r.Turns, func(m measured) bool { return m.Round == round && m.contender == c })
+}
+
+// unit returns that of a figure. It is empty if no turn has the figure.
+func (r *results) unit(figure string) Unit {
+	for _, m := range r.Turns {
+		if at := slices.IndexFunc(m.Figures, func(f Figure) bool { return f.Name == figure }); at >= 0 {
+			return m.Figures[at].Unit
+		}
+	}
+	return ""
 }
 
 // series has the value of a figure in each round.

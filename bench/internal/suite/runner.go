@@ -14,7 +14,6 @@ import (
 	"syscall"
 	"time"
 
-	"tidemark/bench/result"
 	"tidemark/bench/system"
 	"tidemark/internal/testbed/child"
 )
@@ -23,7 +22,7 @@ import (
 type Runner struct {
 	// Builds has the current build, and after it the baseline if there is one.
 	Builds  []Build
-	Machine result.Machine
+	Machine Machine
 	// Repository is the root of the source. Dir gets the results and the nodes' data, and Stores the kept stores.
 	// All three are absolute.
 	Repository, Dir, Stores string
@@ -62,12 +61,36 @@ func (r *Runner) Run(ctx context.Context, experiments []Experiment) error {
 			r.say("%s has failed: %v", e.Name, err)
 			failures = append(failures, fmt.Errorf("%s: %w", e.Name, err))
 		}
-		folders = append(folders, folder)
+		if !e.Unpublished {
+			folders = append(folders, folder)
+		}
 	}
 	if len(failures) > 0 || r.Page == "" {
 		return errors.Join(failures...)
 	}
 	return publish(folders, r.Page)
+}
+
+// Rewrite writes the sections and charts of Page again, from the results that are published beside it.
+func (r *Runner) Rewrite(experiments []Experiment) error {
+	for _, e := range experiments {
+		if e.Command != nil || e.Unpublished {
+			continue
+		}
+		file := filepath.Join(filepath.Dir(r.Page), chartsDir, e.Name+".json")
+		saved := new(results)
+		if err := saved.load(file); err != nil {
+			return err
+		}
+		if len(saved.Turns) == 0 {
+			return fmt.Errorf("%s has no results; measure %s first", file, e.Name)
+		}
+		saved.dropBaseline(&e)
+		if err := (report{&e, saved}).write(r.Page); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // FillStores writes the kept stores that experiments lack, and measures nothing.
@@ -118,11 +141,8 @@ func (r *Runner) run(ctx context.Context, e *Experiment) (folder string, err err
 	report := report{e, all}
 	fmt.Fprintf(r.Out, "## %s\n\n%s%s\n", e.Name, report.tables(), report.goals())
 	r.say("the report, its chart and the results are in %s", folder)
-	if e.UnpublishedBaseline {
-		all.Builds = all.Builds[:1]
-		all.Turns = slices.DeleteFunc(all.Turns, func(m measured) bool { return m.Build == Baseline })
-	}
-	return folder, report.write(folder)
+	all.dropBaseline(e)
+	return folder, report.write(filepath.Join(folder, pageFile))
 }
 
 // measure takes the steps that the results lack, and saves after each.
@@ -131,6 +151,8 @@ func (r *Runner) measure(ctx context.Context, e *Experiment, all *results, folde
 	if err := all.load(file); err != nil {
 		return err
 	}
+	// A missing system may be installed by now.
+	all.Turns = slices.DeleteFunc(all.Turns, func(m measured) bool { return m.Missing })
 	steps := schedule(e, r.buildsOf(e), cmp.Or(r.Rounds, e.Rounds, 1))
 	for i, s := range steps {
 		if all.has(s.round, contender{s.variants[0].Name, s.build.Name}) {

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
-	"tidemark/bench/result"
 	"tidemark/bench/system"
 )
 
@@ -21,7 +21,7 @@ func newRunner(t *testing.T, builds int) (*Runner, *strings.Builder) {
 	out := new(strings.Builder)
 	return &Runner{
 		Builds: twoBuilds[:builds], Dir: t.TempDir(), Page: filepath.Join(t.TempDir(), "page.md"),
-		Machine: result.Machine{Processor: "Z80", Cores: 2, Memory: 8 << 30, FileSystem: "ext4"},
+		Machine: Machine{Processor: "Z80", Cores: 2, Memory: 8 << 30, FileSystem: "ext4"},
 		Out:     out, Progress: io.Discard,
 	}, out
 }
@@ -293,6 +293,62 @@ func TestSavedResultsArePublishedWithoutTheirBaseline(t *testing.T) {
 	wantFile(t, r.Page, "| rate | 7 |\n")
 	page, _ := os.ReadFile(r.Page)
 	if strings.Contains(string(page), Baseline) || !strings.Contains(out.String(), "| rate | 7 | 1 |") {
+		t.Errorf("the page has\n%s\nand the terminal\n%s", page, out)
+	}
+}
+
+func TestTablesWithARowForEachVariant(t *testing.T) {
+	r, _ := newRunner(t, 1)
+	variant := func(name string, rate float64, p99 time.Duration) Variant {
+		return Variant{Name: name, Load: func(_ context.Context, t *Turn) error {
+			t.Record("rate", Rate, rate*float64(t.measured.Round))
+			t.RecordChoice("kept", "yes", "no", p99 > 0)
+			if p99 > 0 {
+				t.RecordTime("p99", p99)
+				t.Record("read: calls", Number, rate)
+				t.Draw(Curve{Title: "Latency", X: Percentile, Y: Number, Points: [][2]float64{{50, 400 * float64(t.measured.Round)}}})
+			}
+			return nil
+		}}
+	}
+	mustRun(t, r, Experiment{
+		Name: "trial", Rounds: 3,
+		Variants: []Variant{variant("behind", 10, 0), variant("ours", 1234, 4), variant("`fast`", 2468, 2)},
+		Tables: []Table{
+			{Figures: []string{"rate", "unknown", "kept"}, RankBy: "rate", Ours: []string{"ours"}},
+			{Figures: []string{"rate", "p99"}, RankBy: "p99", Ours: []string{"ours"}},
+			{Variants: "size", Calls: []string{"read", "write"}, Figures: []string{"kept", "calls"}},
+		},
+		Charts: []Chart{{Title: "Over the variants", Figures: []string{"rate"}}},
+	})
+	wantFile(t, r.Page, strings.ReplaceAll(`
+| | rate | kept | ours ÷ it |
+|---|--:|--:|--:|
+| 'fast' | 4,940 (2,470–7,400) | yes | **0.50** |
+| **ours** | 2,470 (1,230–3,700) | yes | |
+| behind | 20 (10–30) | no | 123 |
+
+| | rate | p99 | p99 of ours ÷ it |
+|---|--:|--:|--:|
+| 'fast' | 4,940 | 2ns | **2** |
+| **ours** | 2,470 | 4ns | |
+| behind | 20 | | |
+
+| call | size | kept | calls |
+|---|---|--:|--:|
+| read | ours | yes | 1,234 |
+| read | 'fast' | yes | 2,468 |
+`, "'", "`"))
+	wantFile(t, filepath.Join(filepath.Dir(r.Page), "benchmarks", "trial.svg"), ">fast<", "Over the variants",
+		">800<") // the axis of the percentiles ends at the median of the rounds
+}
+
+func TestAnUnpublishedExperimentStaysOutOfThePage(t *testing.T) {
+	r, out := newRunner(t, 1)
+	extra := single("extra", recording(7))
+	extra.Unpublished = true
+	mustRun(t, r, extra, single("trial", recording(8)))
+	if page, _ := os.ReadFile(r.Page); strings.Contains(string(page), "extra") || !strings.Contains(out.String(), "| 7 |") {
 		t.Errorf("the page has\n%s\nand the terminal\n%s", page, out)
 	}
 }

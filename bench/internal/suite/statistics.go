@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"tidemark/internal/testbed/plot"
 )
@@ -51,7 +52,14 @@ func (s spread) text(u Unit) string {
 // text writes a value with about three digits.
 func (u Unit) text(value float64) string {
 	size := math.Abs(value)
-	switch {
+	switch no, yes, isChoice := strings.Cut(string(u), "|"); {
+	case isChoice && value > 0.5:
+		return yes
+	case isChoice:
+		return no
+	case u == Rate && size >= 1000:
+		step := min(math.Pow(10, math.Floor(math.Log10(size))-2), 1000)
+		return plot.Count(math.Round(value/step) * step)
 	case u == Nanoseconds:
 		return plot.Duration(value)
 	case u == Bytes && size >= 1<<20:

@@ -52,6 +52,15 @@ func (t *Turn) Record(name string, unit Unit, value float64) {
 // RecordTime is Record for a duration.
 func (t *Turn) RecordTime(name string, d time.Duration) { t.Record(name, Nanoseconds, float64(d)) }
 
+// RecordChoice is Record for one of two words.
+func (t *Turn) RecordChoice(name, yes, no string, isYes bool) {
+	value := 0.0
+	if isYes {
+		value = 1
+	}
+	t.Record(name, Unit(no+"|"+yes), value)
+}
+
 // Draw adds curves.
 func (t *Turn) Draw(curves ...Curve) { t.measured.Curves = append(t.measured.Curves, curves...) }
 

@@ -47,12 +47,11 @@ func (p *Plan) compactions(ctx context.Context) (running float64, err error) {
 		if err != nil {
 			return 0, err
 		}
-		n, err := m.Value(metricCompactions)
+		n, err := m.sum(metricCompactions, metricFilters)
 		if err != nil {
 			return 0, fmt.Errorf("metrics of %s: %w", address, err)
 		}
-		filling, _ := m.Value(metricFilters) // older releases do not say it
-		running += n + filling
+		running += n
 	}
 	return running, nil
 }

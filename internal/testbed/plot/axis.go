@@ -80,49 +80,27 @@ func Fit(values []float64, text func(float64) string) Axis {
 	return Linear(0, most, text)
 }
 
-// Percentiles is an axis on which each further nine has the same length. It ends at the percentile
-// with so many nines, or with the maximum if last is true.
-func Percentiles(nines int, last bool) Axis {
+// Percentiles is an axis on which each further nine has the same length. It ends at 99.99.
+func Percentiles() Axis {
+	const nines = 4
 	var a Axis
-	end := float64(nines)
 	for _, percentile := range []float64{0, 50, 90, 99, 99.9, 99.99} {
-		if ninesOf(percentile) <= end+0.5 {
-			a.ticks = append(a.ticks, tick{percentile, strconv.FormatFloat(percentile, 'g', -1, 64) + " %"})
-		}
+		a.ticks = append(a.ticks, tick{percentile, strconv.FormatFloat(percentile, 'g', -1, 64) + " %"})
 	}
-	if last {
-		end++
-		a.ticks = append(a.ticks, tick{100, "max"})
-	}
-	a.share = func(percentile float64) float64 { return ninesOf(percentile) / end }
+	a.share = func(percentile float64) float64 { return ninesOf(percentile) / nines }
 	return a
 }
 
 // ninesOf is 0 for 0, 1 for 90 and 2 for 99. It is finite for 100.
 func ninesOf(percentile float64) float64 { return -math.Log10(max(1-percentile/100, 1e-12)) }
 
-// Steps is an axis that labels each of the rising values. It is logarithmic, or has equal
-// distances between them if the first is 0.
-func Steps(values []float64, text func(float64) string) Axis {
+// Steps is an axis that has the labels at the values 0, 1, 2 and so on.
+func Steps(labels []string) Axis {
 	var a Axis
-	for _, value := range values {
-		a.ticks = append(a.ticks, tick{value, text(value)})
+	for i, label := range labels {
+		a.ticks = append(a.ticks, tick{float64(i), label})
 	}
-	switch last := len(values) - 1; {
-	case last < 1 || values[0] == values[last]:
-		a.share = func(float64) float64 { return 0.5 }
-	case values[0] > 0:
-		a.share = func(value float64) float64 { return math.Log(value/values[0]) / math.Log(values[last]/values[0]) }
-	default:
-		a.share = func(value float64) float64 {
-			for i := range values {
-				if values[i] >= value {
-					return float64(i) / float64(last)
-				}
-			}
-			return 1
-		}
-	}
+	a.share = func(value float64) float64 { return value / float64(max(len(labels)-1, 1)) }
 	return a
 }
 

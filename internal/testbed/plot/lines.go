@@ -19,8 +19,6 @@ type Lines struct {
 	// BandsAre says in the legend what bands stand for.
 	BandsAre string
 	Lines    []Line
-	// LabelsAtEnd names lines at their right ends, highest first, and not in a legend.
-	LabelsAtEnd bool
 }
 
 // Band is a part of the X axis. The title says what happened there.
@@ -51,7 +49,6 @@ const (
 	left, right, top = 76, 12, 10
 	ticksHeight      = 22
 	titleHeight      = 18
-	labelPitch       = 16
 	dotRadius        = 3
 )
 
@@ -60,10 +57,8 @@ func (l *Lines) Heading() string { return l.Title }
 
 // Legend implements Chart. The line that is drawn last, above others, is named first.
 func (l *Lines) Legend() (entries []Entry) {
-	if !l.LabelsAtEnd {
-		for _, line := range slices.Backward(l.Lines) {
-			entries = append(entries, Entry{line.Class, line.Name})
-		}
+	for _, line := range slices.Backward(l.Lines) {
+		entries = append(entries, Entry{line.Class, line.Name})
 	}
 	if len(l.Bands) > 0 && l.BandsAre != "" {
 		entries = append(entries, Entry{bandClass, l.BandsAre})
@@ -86,13 +81,6 @@ func (l *Lines) area() area {
 	}
 	if l.Y.Title != "" {
 		a.left += titleHeight
-	}
-	if l.LabelsAtEnd {
-		widest := 0.0
-		for _, line := range l.Lines {
-			widest = max(widest, textWidth(line.Name))
-		}
-		a.right -= widest + 24
 	}
 	return a
 }
@@ -126,9 +114,6 @@ func (l *Lines) draw(c *canvas) {
 				c.circle("dot "+line.Class, p.Title, a.x(&l.X, p.X), a.y(&l.Y, p.Y), dotRadius)
 			}
 		}
-	}
-	if l.LabelsAtEnd {
-		l.drawLabels(c, &a)
 	}
 }
 
@@ -166,27 +151,4 @@ func (l *Lines) commands(a *area, line *Line) string {
 		drawing = true
 	}
 	return b.String()
-}
-
-// drawLabels names each line near its last point, with a stroke to it, and no label over another.
-func (l *Lines) drawLabels(c *canvas, a *area) {
-	type end struct {
-		line *Line
-		x, y float64
-	}
-	var ends []end
-	for i := range l.Lines {
-		if points := l.Lines[i].Points; len(points) > 0 {
-			last := points[len(points)-1]
-			ends = append(ends, end{&l.Lines[i], a.x(&l.X, last.X), a.y(&l.Y, last.Y)})
-		}
-	}
-	slices.SortStableFunc(ends, func(a, b end) int { return cmp.Compare(a.y, b.y) })
-	free := a.top
-	for _, e := range ends {
-		at := max(e.y, free)
-		free = at + labelPitch
-		c.line("range "+e.line.Class, e.x, e.y, a.right+14, at)
-		c.text(a.right+18, at+4, "label "+e.line.Class, "start", e.line.Name)
-	}
 }

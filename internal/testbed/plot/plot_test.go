@@ -26,11 +26,9 @@ func TestAxes(t *testing.T) {
 		{"fit, linear", Fit([]float64{3, 8}, Count), "0 2 4 6 8", map[float64]float64{4: 0.5}},
 		{"fit, logarithmic", Fit([]float64{3, 300, math.NaN()}, Count), "1 10 100 1,000", map[float64]float64{10: 1. / 3}},
 		{"fit of nothing", Fit(nil, Count), "0 0.5 1", map[float64]float64{0: 0}},
-		{"percentiles", Percentiles(4, false), "0 % 50 % 90 % 99 % 99.9 % 99.99 %", map[float64]float64{0: 0, 90: 0.25, 99.99: 1}},
-		{"percentiles with the maximum", Percentiles(4, true), "0 % 50 % 90 % 99 % 99.9 % 99.99 % max", map[float64]float64{99.99: 0.8, 100: 1}},
-		{"steps", Steps([]float64{10, 100, 100_000}, Count), "10 100 100,000", map[float64]float64{10: 0, 100: 0.25, 100_000: 1}},
-		{"steps from 0", Steps([]float64{0, 5, 100_000}, Count), "0 5 100,000", map[float64]float64{0: 0, 5: 0.5, 100_000: 1}},
-		{"one step", Steps([]float64{7}, Count), "7", map[float64]float64{7: 0.5}},
+		{"percentiles", Percentiles(), "0 % 50 % 90 % 99 % 99.9 % 99.99 %", map[float64]float64{0: 0, 90: 0.25, 99.99: 1}},
+		{"steps", Steps([]string{"a", "b", "c"}), "a b c", map[float64]float64{0: 0, 1: 0.5, 2: 1}},
+		{"one step", Steps([]string{"a"}), "a", map[float64]float64{0: 0}},
 		{"time", Time(20 * time.Second), "0s 5s 10s 15s 20s", map[float64]float64{0: 0, 1e10: 0.5}},
 		{"no time", Time(0), "0s", map[float64]float64{0: 0}},
 	} {
@@ -73,9 +71,6 @@ func samples() []Chart {
 				{Name: "none", Class: Class(1)},
 			},
 		},
-		&Lines{Title: "labelled", X: Linear(0, 10, Count), Y: Linear(0, 10, Count), LabelsAtEnd: true, Lines: []Line{
-			{Name: "low", Points: []Point{{0, 0, ""}, {10, 1, ""}}}, {Name: "high", Points: []Point{{0, 0, ""}, {10, 1.1, ""}}}, {Name: "none"},
-		}},
 		&Rows{Title: "rows", X: Time(10 * time.Second), Marks: []Entry{{Class(0), "a class"}}, Rows: []Row{
 			{Name: "n1", Text: "so much", Marks: []Mark{{From: 0, To: 5e9, Class: Class(0), Title: "bar"}, {Shape: Range, From: 1e9, To: 2e9}}},
 			{Marks: []Mark{{Shape: Dot, From: 3e9, Class: Class(1)}, {Shape: Median, From: 3e9}}},
@@ -105,7 +100,7 @@ func TestCharts(t *testing.T) {
 	all := samples()
 	for i, parts := range [][]string{
 		{`aria-label="A &amp; B"`, `<title>&lt;cut&gt;</title>`, `d="M76.0 178.0H392.0V10.0M708.0 94.0"`, `<title>five</title>`},
-		{`>low</text>`, `>high</text>`}, {`<title>bar</title>`, `>so much</text>`, `<circle class="dot many c2"`, `class="median "`}, {"<svg"},
+		{`<title>bar</title>`, `>so much</text>`, `<circle class="dot many c2"`, `class="median "`}, {"<svg"},
 	} {
 		text := string(SVG(all[i]))
 		wantXML(t, text)
@@ -114,9 +109,6 @@ func TestCharts(t *testing.T) {
 				t.Errorf("there is no %s in\n%s", part, text)
 			}
 		}
-	}
-	if text := string(SVG(all[1])); strings.Index(text, ">high</text>") > strings.Index(text, ">low</text>") {
-		t.Error("the label of the higher line is not the first")
 	}
 	if legend := all[0].Legend(); len(legend) != 3 || legend[0].Name != "none" || legend[2].Name != "a fault" {
 		t.Errorf("the legend is %v", legend)

@@ -10,8 +10,8 @@ import (
 const (
 	// Fault marks harm, and Nobody the absence of something.
 	Fault, Nobody = "fault", "nobody"
-	// These follow another class: a lighter colour, a thicker line, an outline in place of a bar.
-	Pale, Strong, Hollow = " pale", " strong", " hollow"
+	// These follow another class: a lighter colour or a thicker line.
+	Pale, Strong = " pale", " strong"
 )
 
 // colour is one in light and in dark.
@@ -52,7 +52,7 @@ const shapes = `.line { fill: none; stroke: currentColor; stroke-width: 1.75; st
 .line.strong { stroke-width: 3; } .d2 { stroke-dasharray: 6 3; } .d3 { stroke-dasharray: 2 3; }
 .bar, .dot, .label, .axis, .paper { fill: currentColor; }
 .bar.fault { opacity: .75; } .dot.many { opacity: .45; } .pale { opacity: .55; }
-.bar.hollow { fill: none; stroke: currentColor; stroke-dasharray: 4 3; } .band { fill: currentColor; opacity: .16; }
+.band { fill: currentColor; opacity: .16; }
 .grid, .range { stroke: currentColor; } .median { stroke: currentColor; stroke-width: 2.5; }
 .label { font-size: 12px; } .axis { font-size: 11px; } .heading { font-size: 13px; font-weight: 600; }
 `

@@ -86,10 +86,8 @@ func similarCommands(parent *cobra.Command, name string) []string {
 
 // flagHints are by command and flag. A key without a command covers all commands.
 var flagHints = map[string]string{
-	"json":   "write -o json",
-	"format": "write -o table, -o json or -o jsonl",
-	"html": "it has moved out of the binary: save the output of -o json, and give it to " +
-		"`go run -C bench ./cmd/charts` in the source tree",
+	"json":    "write -o json",
+	"format":  "write -o table, -o json or -o jsonl",
 	"token":   "put the token into a file for --token-file, or into " + kit.TokenVariable,
 	"verbose": "write --log-level debug",
 

@@ -75,7 +75,6 @@ func TestMistakesGetAHint(t *testing.T) {
 		"help demo":                   "make demo",
 		"bench growth --html x":       "make bench-growth",
 		"help bench growth":           "make bench-growth",
-		"bench append --html x":       "./cmd/charts",
 		"edit c 1 new":                "did you mean revise?",
 		"start":                       "tidemark dev",
 		"init":                        "tidemark serve",

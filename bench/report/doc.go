@@ -1,2 +1,0 @@
-// Package report writes the measurements as tables and charts.
-package report
