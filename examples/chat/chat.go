@@ -99,7 +99,6 @@ func Open(c Config) (*Backend, error) {
 	mux.Handle("POST /api/remove", b.signedIn(b.remove))
 	mux.Handle("POST /api/rename", b.signedIn(b.rename))
 	mux.Handle("POST /api/timer", b.signedIn(b.setTimer))
-	mux.Handle("POST /api/lifetime", b.signedIn(b.setLifetime))
 	mux.Handle("POST /api/permissions", b.signedIn(b.setPermissions))
 	mux.Handle("POST /api/ask", b.signedIn(b.ask))
 	mux.Handle("POST /api/push-key", b.signedIn(b.pushKey))

@@ -22,7 +22,7 @@ func TestBackend(t *testing.T) {
 		"tokens": testTokens, "revocation": testRevocation, "roles": testRoles, "direct": testDirect,
 		"open groups": testOpenGroups, "stale decision": testStaleDecision, "attachments": testAttachments,
 		"bad input": testBadInput, "subscriptions": testSubscriptions, "dialogs": testDialogs,
-		"sign out": testSignOut, "delete account": testDeleteAccount, "lifetime": testLifetime, "bot": testBot,
+		"sign out": testSignOut, "delete account": testDeleteAccount, "timer": testTimer, "bot": testBot,
 		"permissions": testPermissions, "blocks": testBlocks, "take down": testTakeDown,
 	} {
 		t.Run(name, func(t *testing.T) { test(site{t, s.backend, s.admin}) })
@@ -36,7 +36,7 @@ func testTokens(s site) {
 	forged := must.Get(other.sign(ann, Audience, time.Hour))
 	expired := must.Get(s.backend.sign(ann, Audience, -time.Second))
 	session := s.session("ann", "laptop")
-	for _, path := range strings.Fields("conversations open-groups join leave members remove rename timer lifetime permissions upload download sign-out delete-account") {
+	for _, path := range strings.Fields("conversations open-groups join leave members remove rename timer permissions upload download sign-out delete-account") {
 		for _, token := range []string{"", forged, expired, session} {
 			s.want(http.StatusUnauthorized, token, path, `{"title": "Mine", "user": "ann"}`)
 		}

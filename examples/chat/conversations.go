@@ -38,7 +38,7 @@ func groupOf(attributes map[string]string) group {
 		return group{}
 	}
 	if attributes["title"] == "" && attributes["name"] != "" {
-		// Earlier releases have imported only a name, also for personal chats.
+		// A name without a title may be that of a personal chat.
 		return group{Title: attributes["name"], HideHistory: true}
 	}
 	return group{attributes["title"], attributes["open"] == "true", attributes["history"] == "hidden"}

@@ -81,7 +81,7 @@ func (b *Backend) change(ctx context.Context, id tidemark.TimelineID, decide fun
 		if err != nil || d.notice == nil {
 			return err
 		}
-		d.Messenger = true // a group of an earlier release lacks these settings
+		d.Messenger = true // an imported group may lack these settings
 		d.ReadersReact = cmp.Or(d.ReadersReact, &r.settings.ReadersReact)
 		d.ExpectedVersion = &r.settings.Version
 		_, err = b.cluster.SetParticipants(ctx, id, d.ParticipantChange, d.notice)

@@ -50,11 +50,6 @@ func Seed(ctx context.Context, admin *client.Client, prefix string) (groups []ti
 		}
 	}
 	return groups, onceUpgraded(ctx, func() error {
-		if prefix == "" {
-			if err := adoptAll(ctx, admin, groups); err != nil {
-				return err
-			}
-		}
 		for _, s := range seeds {
 			if err := s.plant(ctx, admin, prefix); err != nil {
 				return err

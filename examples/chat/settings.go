@@ -12,17 +12,9 @@ import (
 )
 
 // setTimer makes the later messages of a conversation disappear after some seconds, or with 0 lets them stay.
+// In a group a moderator decides that, and in a direct conversation either user.
 func (b *Backend) setTimer(ctx context.Context, caller tidemark.Principal, r request) (any, error) {
-	return b.setExpiry(ctx, caller, r, tidemark.TimerAttribute, "new messages")
-}
-
-// setLifetime is setTimer for all messages, also the older ones. The page of earlier releases calls it.
-func (b *Backend) setLifetime(ctx context.Context, caller tidemark.Principal, r request) (any, error) {
-	return b.setExpiry(ctx, caller, r, tidemark.LifetimeAttribute, "messages")
-}
-
-// setExpiry sets an attribute. In a group a moderator decides that, and in a direct conversation either user.
-func (b *Backend) setExpiry(ctx context.Context, caller tidemark.Principal, r request, key, what string) (any, error) {
+	const key = tidemark.TimerAttribute
 	const most = uint64(tidemark.MaxLifetime / time.Second)
 	if r.Seconds == nil || *r.Seconds > most {
 		return nil, tidemark.Invalid("seconds", "must be from 0 to %d", most)
@@ -48,7 +40,7 @@ func (b *Backend) setExpiry(ctx context.Context, caller tidemark.Principal, r re
 			_, err = b.cluster.UpdateTimeline(ctx, g.id, nil, key)
 			return d, err
 		}
-		d.notice = notice("%s set %s to disappear after %s", nameOf(caller), what, inWords(after))
+		d.notice = notice("%s set new messages to disappear after %s", nameOf(caller), inWords(after))
 		_, err = b.cluster.UpdateTimeline(ctx, g.id, map[string]string{key: seconds})
 		return d, err
 	})

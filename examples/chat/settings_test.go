@@ -21,34 +21,34 @@ func (s site) wantNotices(id string, want ...string) {
 	}
 }
 
-func testLifetime(s site) {
+func testTimer(s site) {
 	const lasting = `{"conversation": %q, "seconds": %s}`
 	lea, lou := s.signIn("lea"), s.signIn("lou")
-	wantLifetime := func(id string, want time.Duration) {
+	wantTimer := func(id string, want time.Duration) {
 		s.Helper()
 		head := must.Get(s.admin.Timeline(s.Context(), tidemark.TimelineID(id)))
-		if got := tidemark.LifetimeOf(head.Attributes); got != want {
-			s.Errorf("the lifetime is %v; want %v", got, want)
+		if got := tidemark.TimerOf(head.Attributes); got != want {
+			s.Errorf("the timer is %v; want %v", got, want)
 		}
 	}
 	id := s.ok(lea, "conversations", `{"title": "Brief", "members": ["lou"]}`)
-	s.ok(lea, "lifetime", lasting, id, "86400")
-	s.ok(lea, "lifetime", lasting, id, "86400")
-	s.want(http.StatusForbidden, lou, "lifetime", lasting, id, "3600")
+	s.ok(lea, "timer", lasting, id, "86400")
+	s.ok(lea, "timer", lasting, id, "86400")
+	s.want(http.StatusForbidden, lou, "timer", lasting, id, "3600")
 	for _, seconds := range []string{"null", "-1", "1.5", "9999999999"} {
-		s.want(http.StatusBadRequest, lea, "lifetime", lasting, id, seconds)
+		s.want(http.StatusBadRequest, lea, "timer", lasting, id, seconds)
 	}
-	wantLifetime(id, 24*time.Hour)
-	s.ok(lea, "lifetime", lasting, id, "0")
-	wantLifetime(id, 0)
-	s.wantNotices(id, "lea created the group", "lea set messages to disappear after 1 day",
+	wantTimer(id, 24*time.Hour)
+	s.ok(lea, "timer", lasting, id, "0")
+	wantTimer(id, 0)
+	s.wantNotices(id, "lea created the group", "lea set new messages to disappear after 1 day",
 		"lea turned disappearing messages off")
 
 	direct := s.ok(lea, "conversations", `{"members": ["lou"]}`)
-	s.ok(lou, "lifetime", lasting, direct, "5400")
-	s.want(http.StatusForbidden, s.signIn("lex"), "lifetime", lasting, direct, "0")
-	wantLifetime(direct, 90*time.Minute)
-	s.wantNotices(direct, "lou set messages to disappear after 90 minutes")
+	s.ok(lou, "timer", lasting, direct, "5400")
+	s.want(http.StatusForbidden, s.signIn("lex"), "timer", lasting, direct, "0")
+	wantTimer(direct, 90*time.Minute)
+	s.wantNotices(direct, "lou set new messages to disappear after 90 minutes")
 }
 
 func testPermissions(s site) {
@@ -73,7 +73,7 @@ func testBlocks(s site) {
 	must.Get(s.admin.SetParticipants(s.Context(), direct, tidemark.ParticipantChange{Direct: new(false)}))
 	must.Get(0, Setup(s.Context(), s.admin))
 	if !must.Get(s.admin.Conversation(s.Context(), direct)).Direct {
-		s.Error("an older conversation has not become direct")
+		s.Error("an imported conversation has not become direct")
 	}
 	must.Get(s.admin.UpdateBlocks(s.Context(), "user:bo", tidemark.BlockChange{Block: []tidemark.Principal{"user:bix"}}))
 	s.want(http.StatusForbidden, bix, "timer", `{"conversation": %q, "seconds": 1}`, direct)

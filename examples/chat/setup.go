@@ -31,8 +31,8 @@ var grants = []tidemark.Grant{
 	{Subject: tidemark.Subject(Service), Verbs: tidemark.UserVerbs, Scope: UserPrefix},
 }
 
-// Setup gives the users and the backend their grants, and marks older direct conversations as such. An admin runs it
-// at first, and after an upgrade or an import. It changes nothing the second time.
+// Setup gives the users and the backend their grants, and marks imported direct conversations as such. An admin
+// runs it at first, and after an import. It changes nothing the second time.
 func Setup(ctx context.Context, admin *client.Client) error {
 	return onceUpgraded(ctx, func() error {
 		for _, grant := range grants {
@@ -42,6 +42,20 @@ func Setup(ctx context.Context, admin *client.Client) error {
 		}
 		return markDirect(ctx, admin)
 	})
+}
+
+// markDirect lets blocks hold in imported direct conversations.
+func markDirect(ctx context.Context, c *client.Client) error {
+	direct := tidemark.ParticipantChange{Direct: new(true), PrivateDeletions: new(true)}
+	for head, err := range c.Timelines(ctx, conversationPrefix) {
+		if err == nil && head.Attributes["between"] != "" && head.Participants > 0 && head.Participants <= 2 {
+			_, err = c.SetParticipants(ctx, head.ID, direct)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // onceUpgraded repeats a function while a cluster that has just started raises its feature level.

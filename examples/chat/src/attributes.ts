@@ -7,7 +7,7 @@ export const replyTo = ({ id, seq }: Line): Record<string, string> => ({ reply_t
 
 const deviceId = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
-/** Returns the SeqId that a reply names, or 0. The page of earlier releases wrote it into reply_to. */
+/** Returns the SeqId that a reply names, or 0. A device's reply without reply_seq_id has it in reply_to. */
 export function quotedSeq({ id, attributes: { reply_to, reply_seq_id } }: Line): number {
   const text = reply_seq_id || (deviceId.test(id) && reply_to) || "";
   return reply_to && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : 0;

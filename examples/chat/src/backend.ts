@@ -81,11 +81,6 @@ export class Backend {
     return this.#call("timer", { conversation, seconds });
   }
 
-  /** Ends what the page of an earlier release has set for all messages. */
-  endRetention(conversation: string): Promise<string> {
-    return this.#call("lifetime", { conversation, seconds: 0 });
-  }
-
   setPermissions(conversation: string, permissions: Permissions): Promise<string> {
     return this.#call("permissions", { conversation, ...permissions });
   }

@@ -1,7 +1,6 @@
 import { reactionOf, seqOf, tagsOf, textOf, threadOf } from "@tidemark/device";
 import type { Message, Operation, Summary, Window } from "@tidemark/device";
 import { bot, nameOf, service } from "./names.js";
-import { takeOldReaction, type OldReactions } from "./reactions.js";
 
 /** Line is a message as the user sees it, with what the outbox is about to do to it. */
 export interface Line {
@@ -18,7 +17,6 @@ export interface Line {
   root: number;
   /** Its reactions and the count of its replies, if it has any. */
   summary?: Summary;
-  oldReactions: OldReactions;
   /** The backend has written it. That goes by the sender, because a user can choose any type. */
   notice?: boolean;
   edited?: boolean;
@@ -39,7 +37,7 @@ export const blocked = { ...recalled, text: "Message of a blocked user" };
 const isReaction = (m: Message | Operation): boolean =>
   !!reactionOf(m) || ("revision" in m && !!m.revision?.redacted && !!m.silent);
 
-/** Reports whether a message has a line. In conversations of earlier releases, "about" has the title. */
+/** Reports whether a message has a line. One of the type "about" has only a title and members. */
 export const hasLine = (m: Message | Operation): boolean =>
   m.type !== "reaction" && m.type !== "about" && !isReaction(m);
 
@@ -50,7 +48,7 @@ export const awaitsUser = ({ reason }: Operation): boolean =>
 /** Returns the line of a message. */
 export function lineOf(m: Message): Line {
   return {
-    id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m), oldReactions: new Map(),
+    id: m.message_id!, seq: seqOf(m), sender: nameOf(m.sender), text: textOf(m),
     time: new Date(m.client_time ?? m.server_time ?? Date.now()), attributes: m.attributes ?? {},
     edited: m.sender !== bot && !!(m.revision ?? m.attributes?.edited), tags: tagsOf(m), root: threadOf(m),
     notice: m.sender === service, ...(m.revision?.redacted && recalled), ...(m.revision?.expired && expired),
@@ -60,7 +58,7 @@ export function lineOf(m: Message): Line {
 /** Returns the line of a message that the user has yet to send. */
 export function pendingLine(pending: Operation, user: string): Line {
   return {
-    id: pending.id, seq: 0, sender: user, text: textOf(pending), oldReactions: new Map(),
+    id: pending.id, seq: 0, sender: user, text: textOf(pending),
     time: new Date(pending.clientTime || pending.sinceMillis), attributes: pending.attributes, pending,
     tags: tagsOf(pending), root: threadOf(pending), edited: pending.kind === "edit",
     ...(pending.kind === "recall" && recalled),
@@ -83,17 +81,11 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
     };
   });
   const bySeq = new Map(lines.map((line) => [line.seq, line]));
-  const takeReaction = (sender: string, m: Message | Operation) => {
-    const target = m.type === "reaction" && bySeq.get(Number(m.attributes?.target));
-    if (target) takeOldReaction(target.oldReactions, sender, m);
-  };
-  messages.forEach((m) => takeReaction(nameOf(m.sender), m));
   for (const pending of window?.pending ?? []) {
     const appends = pending.kind === "append";
-    const target = bySeq.get(pending.target || Number(pending.attributes.target));
+    const target = bySeq.get(pending.target);
     // The user decides on what a restore has left in the outbox, and must see its text for that.
     if (appends ? hasLine(pending) : awaitsUser(pending)) lines.push(pendingLine(pending, user));
-    else if (appends && !pending.reason) takeReaction(user, pending);
     else if (target) target.pending = pending;
   }
   return lines;

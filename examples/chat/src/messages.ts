@@ -5,7 +5,7 @@ import { classes, coloured, h, type Child } from "./dom.js";
 import { clockOf, dayOf, linesOf, type Line } from "./lines.js";
 import { linked } from "./links.js";
 import { highlighted, mentions } from "./mentions.js";
-import { emojis, reactionsOf } from "./reactions.js";
+import { emojis } from "./reactions.js";
 import { firstUnread } from "./shown.js";
 
 const states: Record<State, string> = {
@@ -109,7 +109,7 @@ function actions(c: Conversation, line: Line, focused: boolean): HTMLElement {
 }
 
 function reactions(c: Conversation, line: Line, focused: boolean): Child {
-  const all = reactionsOf(line, c.account.user);
+  const all = line.summary?.reactions ?? [];
   return all.length > 0 && h("div", { class: "reactions" }, ...all.map(({ key, count, own }) =>
     h("button", {
       "data-do": "React", "data-id": line.id, "data-emoji": key,

@@ -1,4 +1,4 @@
-import { lifetimeOf, type NotificationLevel } from "@tidemark/device";
+import type { NotificationLevel } from "@tidemark/device";
 import type { Conversation } from "./conversation.js";
 import { show } from "./dialogs.js";
 import { find, h, onButton, update } from "./dom.js";
@@ -22,10 +22,7 @@ export function showOptions(c: Conversation): void {
     "Clear and hide until the next message": () => account.hide(id),
   };
   if (timeline.unread > 0) actions["Mark all as read"] = () => device.markRead(id, timeline.complete);
-  if (c.isGroup ? c.moderates : c.writable) {
-    actions["Disappearing messages…"] = async () => showTimer(c);
-    if (lifetimeOf(timeline)) actions["Stop deleting all older messages"] = () => account.backend.endRetention(id);
-  }
+  if (c.isGroup ? c.moderates : c.writable) actions["Disappearing messages…"] = async () => showTimer(c);
   if (partner) actions[`${c.blocked ? "Unblock" : "Block"} ${c.title}`] = () => account.toggleBlock(partner);
   if (c.moderates) actions["Permissions…"] = () => showPermissions(c);
   const { form, run } = show("options", (field) => account.backend.rename(id, field("title")));

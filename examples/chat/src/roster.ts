@@ -5,7 +5,7 @@ export interface Seat {
   user: string;
   /** Its kind and a random part, such as "phone-1f3a". */
   device: string;
-  /** The page of an earlier release has kept none. */
+  /** Without them, the device signs in again. */
   credentials?: Credentials;
   /** Its network is switched off. */
   cut?: boolean;

@@ -147,7 +147,7 @@ test("users see their imported conversations, names and replies, and nobody else
   await Promise.all(["D1", "2", "@bob+dee", "csv-private"].map((id) => assert.rejects(read(id), /no participant/)));
 });
 
-test("names and replies of earlier releases show rightly", async (t) => {
+test("a name without a title, and a SeqId in reply_to, show rightly", async (t) => {
   const message = (message_id, body, reply_to) =>
     ({ timeline: "conv/old", message_id, sender: "user:eve", type: "text", body, attributes: { reply_to } });
   await cluster.run("update", "conv/old", "--set", "name=Old");

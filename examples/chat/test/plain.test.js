@@ -6,7 +6,7 @@ import { useChat, visit } from "./visit.js";
 
 useChat("--search", "--nodes", "1");
 
-test("groups and search work without certificates, also for a device of an earlier release", async (t) => {
+test("groups and search work without certificates, also for a device without credentials", async (t) => {
   const page = await visit(t);
   await page.evaluate(() => (localStorage["chat.devices"] = '[{"user": "ann", "device": "laptop-1"}]'));
   await page.reload();

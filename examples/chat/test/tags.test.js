@@ -194,16 +194,16 @@ test("reactions", async (t) => {
   await fay.has("We have shipped");
   const chips = ".reactions button";
 
-  await t.test("of any key and of earlier releases count together", async () => {
+  await t.test("of any key are counted", async () => {
     const target = await fay.message("We have shipped").getAttribute("data-seq");
     const write = await writer("gus", id);
-    await write("👍", { target, on: "true", "tidemark.silent": "" }, "reaction");
     await write("", { "tidemark.tags": `react/${target}/:<b>/ship:`, "tidemark.silent": "" }, "");
+    await write("", { "tidemark.tags": `react/${target}/👍`, "tidemark.silent": "" }, "");
     await fay.act("We have shipped", "Like");
     await fay.act("We have shipped", "More reactions");
     await inspect(page, "reactions-picker");
     await page.getByRole("button", { name: "🎉" }).click();
-    await gus.shows(chips, "👍 2", ":<b>/ship: 1", "🎉 1");
+    await gus.shows(chips, ":<b>/ship: 1", "👍 2", "🎉 1");
     await gus.button("👍 2").hover();
     await eventually(() => gus.button("👍 2").getAttribute("title"), "gus, fay");
     await gus.button("👍 2").click();
@@ -267,9 +267,7 @@ test("messages disappear, also from a device that is offline", async (t) => {
   await ida.send("This one stays");
   for (const pane of [ida, jo]) await pane.has("Hello", "The door code is 4711", "This one stays");
 
-  await api("lifetime", { conversation, seconds: 1 });
+  await cluster.run("update", conversation, "--set", "tidemark.lifetime=1");
   await eventually(stored("door code"), false);
   for (const pane of [ida, jo]) await eventually(hasCode(pane), false);
-  await ida.choose("Stop deleting all older messages");
-  await jo.shows(".lifetime", "");
 });
