@@ -149,7 +149,7 @@ func (w *world) checkMerge(m *moment) {
 func (d *dice) actOffline() {
 	const id = "conv/c"
 	before := d.dialog(id)
-	if before == nil || !d.link.HasTerms() || d.cluster.logs[id].role == "" {
+	if before == nil || !d.link.Up || d.cluster.logs[id].role == "" {
 		return
 	}
 	d.update(id, DialogUpdate{Pinned: new(!before.Pinned)})

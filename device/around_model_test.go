@@ -110,14 +110,13 @@ func (d *dice) wander() {
 	}
 }
 
-// The seeds take turns with each kind of gateway. Pages are cut short at random, as those from the archive are.
+// The seeds take turns with the versions of the protocol. Pages are cut short at random, as those from the archive are.
 func TestWindowsAroundAnyEntry(t *testing.T) {
 	for seed := range max(*askedScripts, depth.Pick(20, 200)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			d := &dice{Rand: rand.New(rand.NewPCG(uint64(seed), 2)), world: newWorld(script{})}
-			age := seed % 5
-			d.dialogs, d.tags, d.terms, d.newer = age >= 1, age >= 2, age >= 3, age >= 4
-			d.cluster.terms, d.version2, d.recording = d.terms, d.newer, false
+			d.terms, d.newer = seed%4 >= 2, seed%2 == 1
+			d.version2, d.recording = d.newer, false
 			d.tellStory(t, func(*world) {
 				d.join(group, "writer", 1)
 				d.write(group, "bob", 1)

@@ -50,7 +50,6 @@ var aroundStories = map[string]func(*world){
 		w.settlesAt(live, "[15,16,17,18,19,20,21] newer")
 	},
 	"a-window-opens-around-what-is-no-message": func(w *world) {
-		w.terms, w.cluster.terms = true, true
 		w.withTags()
 		w.setTimer("1000")
 		w.write(group, "bob", 2)
@@ -141,15 +140,6 @@ var aroundStories = map[string]func(*world){
 		w.storesOnly()
 		w.write(group, "bob", 1)
 		w.settlesAt(o, "[4,5]")
-	},
-	"an-older-gateway-gives-a-window-around-a-message": func(w *world) {
-		w.join(group, "writer", 1)
-		w.write(group, "bob", 4)
-		w.react(1, 4)
-		w.write(group, "bob", 20)
-		w.settle()
-		w.settlesAt(w.jumpTo(4, 2, 2), "[3,4,9,10] newer")
-		w.storesOnly(record.Span(3, 12))
 	},
 	"a-page-of-a-failing-archive-waits-alone": func(w *world) {
 		w.withHistory()

@@ -29,20 +29,13 @@ type model struct {
 	epoch uint32
 	clock int64
 	logs  map[string]*modelLog
-	// old has it know nothing of previews. previewRoom, if not 0, is how many of them fit into an answer.
-	old         bool
+	// previewRoom, if not 0, is how many previews fit into an answer.
 	previewRoom int
 	// upgrading has it refuse the calls about dialogs. grants counts the changes of the user's grants.
-	upgrading bool
-	grants    int
-	// untagged has it refuse tags.
-	untagged bool
-	// terms has it know timers, collapsed threads, levels and blocks.
-	terms         bool
+	upgrading     bool
+	grants        int
 	blocks        []string
 	blocksVersion uint64
-	// digests has its dialogs carry them.
-	digests bool
 	// mutes has the end of each mute, or 0. tokens are those that it has given out.
 	mutes   map[string]int64
 	tokens  []modelToken
@@ -102,7 +95,7 @@ func (l *modelLog) last() uint64 { return uint64(len(l.entries)) }
 func (m *model) clone() *model {
 	c := &model{
 		epoch: m.epoch, clock: m.clock, logs: map[string]*modelLog{}, mutes: maps.Clone(m.mutes), version: m.version,
-		terms: m.terms, blocks: m.blocks, blocksVersion: m.blocksVersion,
+		blocks: m.blocks, blocksVersion: m.blocksVersion,
 	}
 	for id, l := range m.logs {
 		copied := *l
@@ -205,11 +198,14 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		Type: content.GetType(), Payload: content.GetPayload(),
 		Attributes: content.GetAttributes(),
 	})
-	if root := uint64(tidemark.TagsOf(revised.Attributes).Thread); m.terms && content != nil && root != old.ThreadSeqId {
-		if root != 0 {
-			return nil, "INVALID_ARGUMENT"
-		}
+	switch root := uint64(tidemark.TagsOf(revised.Attributes).Thread); {
+	case content == nil || root == old.ThreadSeqId:
+	case root == 0:
 		revised.Attributes = record.ReferringTo(revised.Attributes, old.ThreadSeqId)
+	case l.collapsed:
+		return nil, "INVALID_ARGUMENT"
+	default:
+		revised.ThreadSeqId = root
 	}
 	about := &pb.Revises{
 		SeqId: r.SeqId, Revision: old.GetRevision().GetRevision() + 1, Redacted: r.GetRedact(),
@@ -219,7 +215,7 @@ func (m *model) revise(r *pb.ReviseRequest) (*pb.Message, string) {
 		about.ContentHash = record.ContentHash(revised)
 	}
 	entry := m.fanOut(&pb.Message{Timeline: r.Timeline, MessageId: r.MessageId, Sender: r.Sender, Revises: about})
-	entry.ExpiresAt, entry.ThreadSeqId = old.ExpiresAt, old.ThreadSeqId
+	entry.ExpiresAt, entry.ThreadSeqId = old.ExpiresAt, revised.ThreadSeqId
 	revised.Revision = &pb.Revision{
 		Revision: about.Revision, Time: entry.ServerTime, SeqId: entry.SeqId, Redacted: about.Redacted,
 		OriginalContentHash: record.ContentHash(old),
@@ -261,9 +257,6 @@ func (m *model) cursor(id string) *pb.Cursor {
 	}
 	if l.last() > 0 {
 		c.LastServerTime = l.entries[l.last()-1].ServerTime
-	}
-	if m.old {
-		c.FirstSeqId = 0
 	}
 	for _, e := range l.visible() {
 		if l.isUnread(e) {
@@ -409,10 +402,7 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 		answer.Content = &pb.GatewayFrame_SetParticipants{SetParticipants: &pb.SetParticipantsResponse{}}
 	case *pb.DeviceFrame_Append:
 		entry, reason = m.append(r.Append)
-		appended := &pb.AppendResponse{SeqId: entry.GetSeqId()}
-		if m.terms {
-			appended.ServerTime = entry.GetServerTime()
-		}
+		appended := &pb.AppendResponse{SeqId: entry.GetSeqId(), ServerTime: entry.GetServerTime()}
 		if l := m.logs[r.Append.Timeline]; l != nil && l.version > 0 {
 			appended.Inboxes, appended.RecipientsVersion = uint32(len(l.others)+1), l.version
 		}

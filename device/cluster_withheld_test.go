@@ -39,7 +39,7 @@ func TestClusterWithholds(t *testing.T) {
 		a.knows("inbox/bob", "the inbox has caught up", func(t device.Timeline) bool { return t.Complete == 4 })
 	}
 
-	// A released device accepts nothing that is withheld.
+	// A device that sends no accept_withheld gets nothing that is withheld.
 	conn := must.Get(apps["websocket"].options.Dial(within(t)))
 	defer conn.Close()
 	follow := &pb.Follow{Timeline: room}
@@ -54,7 +54,7 @@ func TestClusterWithholds(t *testing.T) {
 	for announced, refused := false, false; !announced || !refused; {
 		f := must.Get(conn.Receive(within(t)))
 		if f.GetMessages() != nil || f.GetSync() != nil {
-			t.Fatalf("a released device gets %v", f)
+			t.Fatalf("a device without accept_withheld gets %v", f)
 		}
 		announced = announced || f.GetHead().GetSeqId() == 2
 		refused = refused || f.GetProblem().GetTitle() == "WITHHELD" && f.GetProblem().GetRetryAfterMillis() > 0

@@ -215,6 +215,6 @@ func (d *Device) begin(s *session, welcome *pb.Welcome) {
 		d.setPhase(Online, nil)
 	}
 	if !s.version2 {
-		_ = d.doLocked(func(r *Replica, now time.Time) (Output, error) { return r.Welcomed(now, welcome) })
+		_ = d.doLocked((*Replica).Connected)
 	}
 }

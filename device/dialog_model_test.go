@@ -24,7 +24,6 @@ type modelToken map[string]*pb.Dialog
 
 // modelSession is what a gateway knows of a connection.
 type modelSession struct {
-	dialogs bool
 	// noticed has the dialogs at the last notice, or is nil before the first sync.
 	noticed modelToken
 	// calls are the names of its requests.
@@ -67,17 +66,15 @@ func (m *model) dialogs() modelToken {
 				d.ActiveAt = e.ServerTime
 			}
 		}
-		if m.digests && c.Preview.Newest.GetSeqId() != l.last() {
+		if c.Preview.Newest.GetSeqId() != l.last() {
 			d.Digest = m.digest(id, l.last())
 		}
 		if until > 0 {
 			d.MutedUntil = timestamppb.New(time.UnixMilli(until))
 		}
-		if m.terms {
-			m.addTerms(d, l)
-			addScale(d, l)
-			d.JoinedAt, d.SettingsVersion, d.Rewinds = own.joinedAt, own.settingsVersion, own.rewinds
-		}
+		m.addTerms(d, l)
+		addScale(d, l)
+		d.JoinedAt, d.SettingsVersion, d.Rewinds = own.joinedAt, own.settingsVersion, own.rewinds
 		all[id] = d
 	}
 	return all
@@ -112,9 +109,7 @@ func (m *model) syncDialogs(r *pb.SyncDialogsRequest) *pb.SyncDialogsResponse {
 			got[id] = now[id]
 		}
 	}
-	if m.terms {
-		page.BlocksVersion = new(m.blocksVersion)
-	}
+	page.BlocksVersion = new(m.blocksVersion)
 	page.SyncToken = fmt.Sprintf(form, len(m.tokens))
 	m.tokens = append(m.tokens, got)
 	return page
@@ -178,7 +173,7 @@ func (m *model) updateDialog(u *pb.DialogUpdate) (reason string) {
 	}
 	l := m.log(u.Timeline)
 	switch {
-	case m.terms && l != nil && !l.barred && u.FloorSeqId+u.HideBeforeSeqId > 0:
+	case l != nil && !l.barred && u.FloorSeqId+u.HideBeforeSeqId > 0:
 		m.clear(l, u)
 		return ""
 	case m.refuses(u.Timeline):
@@ -249,11 +244,7 @@ func (w *world) notice() {
 func (w *world) served(f *pb.DeviceFrame) {
 	s, frame := &w.session, f.ProtoReflect()
 	s.calls = append(s.calls, string(frame.WhichOneof(frame.Descriptor().Oneofs().Get(0)).Name()))
-	w.require(s.dialogs || !isAboutDialogs(f), "an older gateway ends the connection after %v", f)
-	w.require(s.dialogs && w.tags || s.v2 != nil || !isAboutTags(f), "a gateway without tags ends the connection after %v", f)
-	knowsTerms := w.cluster.terms && (s.dialogs && w.terms || s.v2 != nil)
-	w.require(knowsTerms || !isAboutTerms(f), "an older gateway or cluster refuses %v", f)
-	w.require(knowsTerms && s.v2 != nil || !isAboutGaps(f), "an older gateway or cluster refuses %v", f)
+	w.require(s.v2 != nil || !isAboutGaps(f), "version 1 of the protocol lacks %v", f)
 	if f.GetSyncDialogs() != nil || s.noticed != nil && (f.GetAck() != nil || f.GetUpdateDialogs() != nil) {
 		s.noticed = w.cluster.noticeable()
 	}
@@ -303,7 +294,7 @@ func (d *dice) changeDialog() {
 		d.cluster.updateDialogs(settings.RequestOf(u, id))
 	case n < 19:
 		d.cluster.logs[id].title = d.newID()
-	case !d.mixed:
+	default:
 		d.bar(id, true)
 	}
 }
@@ -320,7 +311,7 @@ func (d *dice) grantAll() {
 
 // checkDialogs checks that a settled device has the cluster's list and totals, without another connection.
 func (w *world) checkDialogs() {
-	if !w.link.Up || !w.link.Dialogs {
+	if !w.link.Up {
 		return
 	}
 	var unread, badge uint64
@@ -331,14 +322,10 @@ func (w *world) checkDialogs() {
 			w.require(w.session.forgot, "the device lacks %v", d)
 			continue
 		}
-		hidden := d.HiddenBeforeSeqId >= max(d.FirstSeqId, d.FloorSeqId) && d.Preview.Newest == nil
-		if w.link.HasTerms() {
-			hidden = d.Hidden
-			w.checkTerms(t.Timeline, d)
-		}
+		w.checkTerms(t.Timeline, d)
 		w.require(t.Listed && t.Unsent.IsZero() && t.Muted == d.Muted && t.MutedUntilMillis == until &&
 			t.Pinned == d.Pinned && t.MarkedUnread == d.MarkedUnread && maps.Equal(t.DialogAttributes, d.Attributes) &&
-			maps.Equal(t.Attributes, d.Preview.Attributes) && t.Hidden == hidden,
+			maps.Equal(t.Attributes, d.Preview.Attributes) && t.Hidden == d.Hidden,
 			"dialog differs: %s, and the cluster has %v", describeTimeline(t.Timeline), d)
 		w.checkUnread(id)
 		w.checkListing(t.Timeline)

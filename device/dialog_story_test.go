@@ -11,9 +11,8 @@ import (
 
 const second = "conv/b"
 
-// withDialogs has the user in three conversations with a message each, at a gateway that knows dialogs.
+// withDialogs has the user in three conversations with a message each.
 func (w *world) withDialogs() {
-	w.dialogs = true
 	w.settle()
 	for _, id := range []string{group, second, "conv/c"} {
 		w.join(id, "writer", 1)
@@ -235,31 +234,24 @@ var dialogStories = map[string]func(*world){
 		w.told("left conv/a", "joined conv/a writer 1")
 		w.has(group, "hidden", "muted=0")
 	},
-	"settings-wait-for-an-upgrade": func(w *world) {
-		w.dialogs = false
-		w.join(group, "writer", 1)
-		w.cluster.append(&pb.AppendRequest{
-			Timeline: mySettings, MessageId: "s", Sender: me, Type: "mute/" + group, Payload: []byte("true"),
-		})
-		w.do(input{Do: "follow", Timeline: mySettings, Priority: Followed})
-		w.settle()
+	"the-device-waits-while-dialogs-are-reconciled": func(w *world) {
+		w.withDialogs()
+		w.cluster.upgrading = true
 		w.update(group, DialogUpdate{Pinned: new(true)})
-		w.settle()
-		w.dialogs, w.cluster.upgrading = true, true
 		w.restart()
-		w.settle()
-		w.has(group, "muted=0", "pinned", "unsent")
-		w.session.calls = nil
-		w.pass(60_000)
-		w.called("sync_dialogs")
+		w.submit(Append, group, "mine", 0)
+		w.write(second, "bob", 1)
+		w.settleFor(2500)
+		calls := strings.Join(w.session.calls, " ")
+		w.require(calls == "list_cursors sync_dialogs sync_dialogs sync_dialogs", "the requests were %q", calls)
+		w.has(group, "pinned", "unsent")
 		w.cluster.upgrading = false
-		w.pass(60_000)
 		w.settle()
+		w.told("arrived conv/b 2 m5 text-m5", "arrived conv/a 2 mine own-m4")
 		w.require(w.cluster.dialogs()[group].Pinned, "the cluster was not told")
 	},
 	"a-flood-of-pushes-is-skipped": func(w *world) {
 		w.configure(func(s *script) { s.MaxBehind = 2 })
-		w.dialogs = true
 		w.settle()
 		w.disconnect()
 		for range 7 {

@@ -8,7 +8,7 @@ import (
 	"tidemark/internal/testbed/must"
 )
 
-// openFixture returns a device with what an earlier version has stored. Never write such a file again: a new format
+// openFixture returns a device on a recorded store. Never write such a file again: a new format
 // adds another.
 func openFixture(name string) *world {
 	var records Batch

@@ -14,20 +14,18 @@ import (
 // Tick does what has become due.
 func (r *Replica) Tick(now time.Time) (Output, error) { return r.step(now, func() {}) }
 
-// Connected is Welcomed for a gateway that does not know dialogs.
-func (r *Replica) Connected(now time.Time) (Output, error) { return r.Welcomed(now, nil) }
+// Connected says that a gateway has welcomed the device. It ends any earlier connection.
+func (r *Replica) Connected(now time.Time) (Output, error) { return r.step(now, r.connect) }
 
-// Welcomed says that a gateway has welcomed the device. It ends any earlier connection.
-func (r *Replica) Welcomed(now time.Time, welcome *pb.Welcome) (Output, error) {
-	return r.step(now, func() { r.connect(welcome) })
-}
+// Welcomed is Connected: nothing in a welcome changes what a replica does.
+func (r *Replica) Welcomed(now time.Time, _ *pb.Welcome) (Output, error) { return r.Connected(now) }
 
-// Hello takes the place of Welcomed on a connection of version 2. Call it before the hello is sent: its frames go in
+// Hello takes the place of Connected on a connection of version 2. Call it before the hello is sent: its frames go in
 // the hello's frame, and so does the History of the first one. Call Disconnected if no welcome follows.
 func (r *Replica) Hello(now time.Time) (Output, error) {
 	turnedAway := r.link.V2 && !r.link.Answered
 	return r.stepThen(now, func() {
-		r.connect(&pb.Welcome{KnowsDialogs: true, KnowsTags: true, KnowsWithheld: true, KnowsTerms: true})
+		r.connect()
 		r.link.V2 = true
 		r.link.ReportWithin(link.AwaitedDelay)
 	}, func() {
@@ -95,13 +93,12 @@ func (r *Replica) MarkConsumed(now time.Time, id string, from, to uint64) (Outpu
 	})
 }
 
-func (r *Replica) connect(welcome *pb.Welcome) {
+func (r *Replica) connect() {
 	r.disconnect()
-	r.link.Connect(welcome)
+	r.link.Connect()
 	r.fetch.Begin()
 	r.marks.Begin()
 	r.ledger.Reconnect()
-	r.dialogs.LearnTags()
 	r.dialogs.Begin()
 }
 

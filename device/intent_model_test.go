@@ -94,7 +94,7 @@ func (d *dice) copyStore() {
 // undoElsewhere has a settled device change a dialog, and another one undo that while the answer is lost.
 func (d *dice) undoElsewhere(id string) {
 	before := d.dialog(id)
-	if before == nil || !d.link.HasTerms() {
+	if before == nil || !d.link.Up {
 		return
 	}
 	switch d.IntN(3) {

@@ -113,7 +113,7 @@ var intentStories = map[string]func(*world){
 		w.restart()
 		w.holds(threadTexts + " sent regret")
 	},
-	"an-older-gateway-shows-an-old-copy": func(w *world) {
+	"version-1-shows-an-old-copy": func(w *world) {
 		w.withBob("hello")
 		w.disconnect()
 		w.queue("sent")

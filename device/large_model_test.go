@@ -147,7 +147,7 @@ func (w *world) noticePosts() {
 // mayCross reports whether the app may miss an entry without an event. A redacted reaction has lost its tag.
 func (w *world) mayCross(l *modelLog, e *pb.Message) bool {
 	leavesOut := w.config.MaxBehind > 0 || l.everQuiet
-	return w.cluster.terms && leavesOut && (TagsOf(e).IsReaction() || e.Silent && e.GetRevision().GetRedacted())
+	return leavesOut && (TagsOf(e).IsReaction() || e.Silent && e.GetRevision().GetRedacted())
 }
 
 // checkRecalls checks that a conversation that the user has left shows no recalled text.
@@ -176,8 +176,8 @@ func (l *modelLog) setQuiet(quiet bool) { l.quiet, l.everQuiet = quiet, true }
 
 // enlarge gives a script a cluster and gateways with large conversations.
 func (d *dice) enlarge() {
-	d.dialogs, d.tags, d.terms, d.newer, d.version2 = true, true, true, true, true
-	d.mixed, d.cluster.upgrading, d.cluster.terms = false, false, true
+	d.tags, d.terms, d.newer, d.version2 = true, true, true, true
+	d.cluster.upgrading = false
 	d.configure(func(s *script) { s.MaxBehind = []uint64{0, 3, 6}[d.IntN(3)] })
 	for _, id := range []string{"conv/b", "conv/c"} {
 		d.join(id, "writer", 1)

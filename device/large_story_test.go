@@ -11,7 +11,7 @@ const hall = "conv/hall"
 
 // joinLarge has the user in some conversations in the background, each with one message.
 func (w *world) joinLarge(maxBehind uint64, quiet bool, ids ...string) {
-	w.dialogs, w.tags, w.terms, w.version2, w.cluster.terms = true, true, true, true, true
+	w.version2 = true
 	w.configure(func(s *script) { s.MaxBehind = maxBehind })
 	w.settle()
 	for _, id := range ids {
@@ -248,7 +248,6 @@ var catchUpStories = map[string]func(*world){
 		w.settlesAt(o, "[7,8]")
 	},
 	"the-first-return-after-an-upgrade-keeps-the-store": func(w *world) {
-		w.dialogs, w.tags = true, true
 		w.configure(func(s *script) { s.MaxBehind = 3 })
 		w.settle()
 		w.join(hall, "writer", 1)
@@ -261,7 +260,8 @@ var catchUpStories = map[string]func(*world){
 		w.write(group, "bob", 5)
 		w.revise(hall, 2, "")
 		w.now += 48 * time.Hour.Milliseconds()
-		w.terms, w.version2, w.cluster.terms = true, true, true
+		w.restartWithoutTerms()
+		w.version2 = true
 		w.settle()
 		w.hasText(hall, 1, "text-m1")
 		w.hasText(hall, 2, "")

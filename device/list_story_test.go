@@ -130,11 +130,8 @@ var listStories = map[string]func(*world){
 		w.join("conv/c", "writer", 1)
 		w.sees(group, 2, "[21,22] loading=false older=true")
 		w.has(group, "[21-22]", "unread=20", "newest=22:text-m23")
-		skips := []string{"skipped inbox/alice 3 25", "skipped conv/a 2 22"}
-		if w.dialogs { // the first answer tells where the conversation ends
-			skips[0], skips[1] = skips[1], skips[0]
-		}
-		w.told(append(skips, "joined conv/c writer 1", "arrived conv/b 2 m24 text-m24")...)
+		w.told("skipped conv/a 2 22", "skipped inbox/alice 3 25", "joined conv/c writer 1",
+			"arrived conv/b 2 m24 text-m24")
 		w.sees(group, 4, "[19,20,21,22] loading=false older=true")
 	},
 	"mark-as-unread": func(w *world) {

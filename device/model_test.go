@@ -38,8 +38,8 @@ type dice struct {
 	evicts bool
 	// harsh allows what the device learns of only when it connects: trims, deletions, restores.
 	harsh bool
-	// mixed has gateways with and without dialogs, and a cluster that gets them late.
-	mixed bool
+	// tags has the script use those, and terms also timers and collapsed threads.
+	tags, terms bool
 	// newer has gateways of version 2 among them.
 	newer bool
 }
@@ -139,9 +139,6 @@ func (d *dice) app() {
 func (d *dice) network() {
 	switch n := d.IntN(100); {
 	case !d.connected:
-		if d.mixed {
-			d.dialogs = d.IntN(3) > 0
-		}
 		d.version2 = d.newer && d.IntN(5) > 0
 		d.connect()
 	case n == 99 && d.newer:
@@ -204,17 +201,15 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	})
 	d.recording = recording
 	d.evicts = seed%7 < 3
-	d.dialogs, d.mixed = seed%8 >= 2, seed%8 >= 6
-	d.cluster.upgrading = d.mixed && d.IntN(2) == 0
+	d.cluster.upgrading = seed%8 == 7
 	d.newer = seed%5 >= 2
 	d.version2, d.crowded = d.newer, seed%5 == 4
-	d.tags = d.dialogs && seed%16 >= 8
+	d.tags = seed%16 >= 8
 	d.terms = d.tags && seed%3 == 1
 	large := seed%11 == 3 || seed >= firstLargeSeed
 	if large {
 		d.enlarge()
 	}
-	d.cluster.terms = d.terms
 	defer func() {
 		fault := recover()
 		if broken, _ = fault.(violation); fault != nil && broken == "" {
@@ -242,7 +237,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.accident()
 		case n >= 98 && seed%7 < 2:
 			d.copyStore()
-		case n < 30 && (d.dialogs || d.mixed):
+		case n < 30:
 			d.changeDialog()
 		case n < 42 && d.tags:
 			d.useTags()
@@ -261,7 +256,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 			d.network()
 		}
 	}
-	d.storeFails, d.syncLimit = false, 0
+	d.storeFails, d.syncLimit, d.cluster.upgrading = false, 0, false
 	if seed%3 != 0 {
 		d.comeBack()
 	}

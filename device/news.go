@@ -28,9 +28,6 @@ func (r *Replica) takeNews(f *pb.GatewayFrame) {
 	case *pb.GatewayFrame_Head:
 		if t := r.ledger.Known(news.Head.GetTimeline()); t != nil && !plantedHoleForgotten() {
 			t.Announced, t.Heard = max(t.Announced, news.Head.GetSeqId()), true
-			if t.ID == r.ledger.Inbox() {
-				r.link.DoubtCursors() // receipts were left out too
-			}
 		}
 	case *pb.GatewayFrame_CaughtUp:
 		if t := r.ledger.Known(news.CaughtUp.GetTimeline()); t != nil {

@@ -26,14 +26,10 @@ func denied(id string) *pb.Problem {
 
 // refusal returns why a request fails as a whole, or nil.
 func (m *model) refusal(f *pb.DeviceFrame) *pb.Problem {
-	needsTags := isAboutTags(f) || !tidemark.TagsOf(f.GetAppend().GetAttributes()).None()
-	if m.upgrading && isAboutDialogs(f) || (m.upgrading || m.untagged) && needsTags {
+	if m.upgrading && isAboutDialogs(f) {
 		return &pb.Problem{Title: "UPGRADE_INCOMPLETE", Status: 503, RetryAfterMillis: new(uint32(1000))}
 	}
 	list := f.GetListCursors()
-	if m.old && (list.GetWithPreviews() || f.GetSetParticipants() != nil || f.GetListParticipants() != nil) {
-		panic(violation(fmt.Sprint("an older gateway ends the connection after ", f)))
-	}
 	if list.GetWithPreviews() && m.previewRoom > 0 && len(list.Timelines) > m.previewRoom {
 		return &pb.Problem{Title: "INVALID_ARGUMENT", Status: 400}
 	}
@@ -62,12 +58,12 @@ func (m *model) dismiss(id, event string) {
 	if l := m.logs[id]; l != nil && l.role != "" {
 		l.role = ""
 		l.removed = true
-		if m.terms && l.cursors[me].floor > l.first {
+		if l.cursors[me].floor > l.first {
 			l.keptFloor, l.keptHidden = l.cursors[me].floor, l.cursors[hiddenReader].floor
 		}
 		l.cursors = map[string]modelCursor{}
 		said := map[string]string{"event": event, "timeline": id}
-		if m.terms && l.lifetime != "" {
+		if l.lifetime != "" {
 			said["lifetime"] = l.lifetime
 		}
 		if l.undelivered > 0 {
@@ -171,7 +167,7 @@ func (w *world) markUnreadElsewhere(id string, seq uint64) {
 func (w *world) checkListing(t Timeline) {
 	l, newest := w.cluster.logs[t.ID], record.WithoutGap(w.cluster.newest(t.ID))
 	w.require(!t.Left && t.Read == l.cursors[me].read, "%s, and the cluster has %+v", describeTimeline(t), l.cursors)
-	if _, listed := l.cursors[me]; listed && !w.cluster.old {
+	if _, listed := l.cursors[me]; listed {
 		w.require(t.Role == l.role && proto.Equal(t.Newest, newest), "%s, and the cluster has the role %q and %v",
 			describeTimeline(t), l.role, newest)
 		w.require(t.Floor == max(l.first, l.cursors[me].floor), "%s, and the cluster has %d and %+v",

@@ -172,19 +172,6 @@ var participationStories = map[string]func(*world){
 		w.neverTold(Deleted)
 		w.told("arrived inbox/alice 2 m1")
 	},
-	"an-older-gateway-gets-nothing-new": func(w *world) {
-		w.cluster.old = true
-		w.write(group, "bob", 3)
-		w.markElsewhere(group, 1, 0)
-		w.show(group)
-		w.sees(group, 3, "[1,2,3] loading=false older=false")
-		w.do(input{Do: "submit", Operation: &Operation{Kind: Leave, ID: "bye", Timeline: group}})
-		w.told("outbox conv/a bye queued 0", "outbox conv/a bye rejected 0 UNSUPPORTED")
-		w.disconnect()
-		w.cluster.logs[group].first = 3
-		w.settle()
-		w.has(group, "floor=3", "unread=1", "newest=3:text-m3")
-	},
 }
 
 // pushTo has the backend push a message to an inbox.

@@ -19,18 +19,17 @@ type Progress struct {
 // Progress returns what is done.
 func (r *Replica) Progress() Progress {
 	isUnsent := func(op *Operation) bool { return op.Reason == "" && op.State != Sent && !op.Adrift }
-	blocks := r.link.HasTerms() && r.blocks.HasUnsent()
 	p := Progress{
 		ListLoaded: r.ledger.Account.Listed || r.ledger.Account.Token != "",
 		CaughtUp:   r.link.Up && r.link.HasWholeInbox() && r.dialogs.IsCurrent(),
-		Sent:       !slices.ContainsFunc(r.outbox.Operations(), isUnsent) && !blocks,
+		Sent:       !slices.ContainsFunc(r.outbox.Operations(), isUnsent) && !r.blocks.HasUnsent(),
 	}
 	for _, t := range r.ledger.Timelines {
 		if !t.Left && !t.Refused {
 			p.CaughtUp = p.CaughtUp && !r.isBehind(t)
-			p.Sent = p.Sent && !r.hasUnsent(t)
+			p.Sent = p.Sent && !hasUnsent(t)
 		}
-		if t.Left && !t.Refused && !t.Unackable && r.link.HasTerms() && r.marks.ClearsByUpdate(t) {
+		if t.Left && !t.Refused && !t.Unackable && r.marks.ClearsByUpdate(t) {
 			p.Sent = false
 		}
 	}
@@ -43,8 +42,7 @@ func (r *Replica) isBehind(t *ledger.Timeline) bool {
 	return unheard || t.Doubt != NoDoubt || t.JoinedMillis != 0 || t.Announced > t.Complete && !t.FromNow
 }
 
-func (r *Replica) hasUnsent(t *ledger.Timeline) bool {
-	settings := r.link.Dialogs && !t.Unsent.IsZero() || r.link.HasTags() && len(t.UnsentTags) > 0 ||
-		r.link.HasTerms() && len(t.UnsentFollows) > 0
+func hasUnsent(t *ledger.Timeline) bool {
+	settings := !t.Unsent.IsZero() || len(t.UnsentTags) > 0 || len(t.UnsentFollows) > 0
 	return t.HasUnsentMarks() || t.Hiding && !t.Unackable || settings && !t.Unsettable
 }

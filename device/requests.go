@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"tidemark/device/internal/dialogs"
 	"tidemark/device/internal/fetch"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/link"
@@ -15,7 +14,7 @@ import (
 // needs are the timelines that need each kind of request, by priority and then by id.
 type needs struct {
 	subscribe, open, unsubscribe, verify, count, pull, ackStored, ackRead []*ledger.Timeline
-	hide, update, askHidden, audience, views, markTags, report            []*ledger.Timeline
+	hide, update, audience, views, markTags, report                       []*ledger.Timeline
 	follows, listThreads, clear                                           []*ledger.Timeline
 }
 
@@ -55,10 +54,9 @@ func (r *Replica) findNeeds() (n needs) {
 		add(&n.hide, sure && !clears && !t.Unackable && t.Hiding && t.Cleared == 0)
 		needed = needed || !t.Unsent.IsZero() || len(t.UnsentFollows) > 0 || r.marks.HoldsRead(t)
 		add(&n.update, sure && !t.Unsent.IsZero() && r.settings.MayUpdate(t))
-		add(&n.askHidden, !r.link.Dialogs && !t.Frozen() && !t.Stale && dialogs.MayBeHidden(t, r.link.HasPreviews()))
 		add(&n.audience, sure && r.outbox.NeedsAudience(t))
-		add(&n.views, r.link.KnowsTags && !t.Frozen() && (len(t.Pages) > 0 || !t.Wished.None()))
-		add(&n.markTags, r.link.KnowsTags && sure && len(t.UnsentTags) > 0 && !t.Unsettable)
+		add(&n.views, !t.Frozen() && (len(t.Pages) > 0 || !t.Wished.None()))
+		add(&n.markTags, sure && len(t.UnsentTags) > 0 && !t.Unsettable)
 		add(&n.follows, sure && len(t.UnsentFollows) > 0 && r.threads.MaySend(t))
 		add(&n.listThreads, sure && t.Threads.Partial)
 		add(&n.clear, clears && !t.Unackable && (sure || t.Left))
@@ -115,20 +113,14 @@ func (r *Replica) request() {
 		r.outbox.AskAudience(n.audience[0])
 	}
 	r.requestMarks(n)
-	if !l.HasTags() && len(n.views)+len(n.markTags) > 0 {
-		r.ledger.WakeAt(l.TagsAt)
-	}
 	r.requestViews(n)
-	if r.isDue(link.Counting, n.askHidden) {
-		r.dialogs.AskHidden(n.askHidden[:min(len(n.askHidden), link.MaxCursors)])
-	}
 	if !l.V2 && r.isDue(link.AckingStored, n.ackStored) && r.marks.IsAckDue() {
 		r.marks.Ack(link.AckingStored, n.ackStored)
 	}
 	if l.Live && !l.Busy[link.Counting] && r.dialogs.MayList() {
 		r.dialogs.List()
 	}
-	if l.HasTerms() && r.isDue(link.Counting, n.listThreads) {
+	if r.isDue(link.Counting, n.listThreads) {
 		r.threads.List(n.listThreads[0])
 	}
 	if l.V2 {
@@ -175,10 +167,8 @@ func (r *Replica) requestMarks(n needs) {
 	case !l.MayWrite():
 	case len(n.update) > 0:
 		r.settings.Send(n.update)
-	case !l.HasTags():
 	case len(n.markTags) > 0:
 		r.marks.SendTagMarks(n.markTags[0])
-	case !l.HasTerms():
 	case len(n.follows) > 0:
 		r.threads.Send(n.follows[0])
 	case len(n.clear) > 0 && r.ledger.Account.Token != "": // the list tells first if a restore undid the removal
@@ -187,7 +177,7 @@ func (r *Replica) requestMarks(n needs) {
 }
 
 func (r *Replica) requestViews(n needs) {
-	if r.link.HasTags() && !r.link.Busy[link.Selecting] {
+	if !r.link.Busy[link.Selecting] {
 		r.views.Ask(n.views)
 	}
 }

@@ -8,7 +8,7 @@ import (
 // away has the user in three conversations that it has read, and the device offline. It comes back by version 2.
 func (w *world) away(maxBehind uint64) {
 	w.configure(func(s *script) { s.MaxBehind = maxBehind })
-	w.tags, w.terms, w.cluster.terms, w.version2 = true, true, true, true
+	w.version2 = true
 	w.withDialogs()
 	w.setClock(0)
 	for _, id := range []string{group, second, "conv/c"} {
@@ -181,16 +181,6 @@ var returnStories = map[string]func(*world){
 		})
 		w.has(group, "newest=2:text-m4", "blocked")
 		w.settle()
-	},
-	"an-older-gateway-gives-the-marks-first": func(w *world) {
-		w.away(0)
-		w.dialogs = false
-		w.write(group, "bob", 3)
-		w.markElsewhere(group, 4, 3)
-		w.connect()
-		w.trickle(w.hasNoBadge)
-		w.settle()
-		w.told("arrived conv/a 3 m5 text-m5", "arrived conv/a 4 m6 text-m6")
 	},
 	"an-early-answer-gets-the-timer": func(w *world) {
 		w.away(0)

@@ -5,7 +5,6 @@ import "fmt"
 // These stories are about conversations whose ids do not begin with Config.Conversations.
 var roomStories = map[string]func(*world){
 	"a-dialog-makes-a-conversation": func(w *world) {
-		w.dialogs = true
 		w.join("room/1", "writer", 1)
 		w.settle()
 		w.write("room/1", "bob", 1)
@@ -17,7 +16,6 @@ var roomStories = map[string]func(*world){
 		w.storesText("text-m1", false)
 	},
 	"a-message-comes-before-the-first-list": func(w *world) {
-		w.dialogs = true
 		w.join("room/1", "writer", 1)
 		for w.connect(); !w.link.Live; {
 			switch {
@@ -35,7 +33,7 @@ var roomStories = map[string]func(*world){
 		w.told("arrived room/1 1 m1 text-m1")
 	},
 	"a-message-is-sent-before-its-dialog": func(w *world) {
-		w.dialogs, w.version2 = true, true
+		w.version2 = true
 		w.settle()
 		w.write("room/1", "bob", 1)
 		w.markElsewhere("room/1", 0, 1)
@@ -46,7 +44,6 @@ var roomStories = map[string]func(*world){
 		w.told("arrived room/1 1 m1 text-m1", "arrived room/1 2 mine own-m2")
 	},
 	"a-push-becomes-a-message-of-a-conversation": func(w *world) {
-		w.dialogs = true
 		w.settle()
 		w.write("room/1", "bob", 1)
 		w.settle()
@@ -58,7 +55,6 @@ var roomStories = map[string]func(*world){
 		w.storesText("text-m1", false)
 	},
 	"a-redaction-follows-a-removal-from-a-room": func(w *world) {
-		w.dialogs = true
 		w.join("room/1", "writer", 1)
 		w.settle()
 		w.write("room/1", "bob", 1)
@@ -74,7 +70,7 @@ var roomStories = map[string]func(*world){
 	},
 	"a-catch-up-waits-for-unknown-sources": func(w *world) {
 		w.script.MaxBehind, w.config.MaxBehind = 4, 4
-		w.dialogs, w.tags, w.terms, w.version2, w.cluster.terms = true, true, true, true, true
+		w.version2 = true
 		w.do(input{Do: "restart"})
 		w.join("conv/a", "writer", 1)
 		w.settle()

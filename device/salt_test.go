@@ -98,7 +98,7 @@ func TestASecondSubmissionIsADuplicate(t *testing.T) {
 	}
 }
 
-// An earlier version may have sent the operation already, so it must go again as it was stored. Only conv/2 has
+// A stored operation without a salt may have been sent already, so it must go again as it was stored. Only conv/2 has
 // participants, so the cluster salts only there.
 func TestAStoredOperationGetsNoSalt(t *testing.T) {
 	t.Parallel()

@@ -55,9 +55,6 @@ type input struct {
 	After      int               `json:"after,omitempty"`
 	Operation  *Operation        `json:"operation,omitempty"`
 	Update     *DialogUpdate     `json:"update,omitempty"`
-	Dialogs    bool              `json:"dialogs,omitempty"`
-	Tags       bool              `json:"tags,omitempty"`
-	Terms      bool              `json:"terms,omitempty"`
 	Tag        string            `json:"tag,omitempty"`
 	MainLine   bool              `json:"without_replies,omitempty"`
 	Optimistic bool              `json:"optimistic,omitempty"`
@@ -123,6 +120,10 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "back_up":
 		p.saved = recordsOf(&p.store)
 		return p.Tick(now)
+	case "restart_without_terms":
+		p.dropTerms()
+		p.Replica = must.Get(OpenReplica(&p.store, p.config))
+		return p.Tick(now)
 	case "open_copy":
 		must.Get(0, p.store.Commit(&Batch{Deletes: [][2]string{{"", record.LastKey}}, Puts: p.saved}))
 		p.config.Device, p.config.AdoptCopy = in.ID, true
@@ -133,9 +134,7 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 	case "tick":
 		return p.Tick(now)
 	case "connected":
-		return p.Welcomed(now, &pb.Welcome{
-			KnowsDialogs: in.Dialogs, KnowsTags: in.Tags, KnowsWithheld: in.Tags, KnowsTerms: in.Terms,
-		})
+		return p.Connected(now)
 	case "hello":
 		return p.Hello(now)
 	case "flush":
@@ -190,6 +189,21 @@ func (p *player) play(in *input, frames []*pb.GatewayFrame) (Output, error) {
 		return p.Discard(now, in.Timeline, in.ID)
 	}
 	panic("no step does " + in.Do)
+}
+
+// dropTerms gives the store the format without Account.Terms and Timeline.TimerSeconds.
+func (p *player) dropTerms() {
+	records := recordsOf(&p.store)
+	for key, value := range records {
+		if key == record.AccountKey || strings.HasPrefix(key, record.TimelinePrefix) {
+			var fields map[string]json.RawMessage
+			must.Get(0, json.Unmarshal(value, &fields))
+			delete(fields, "terms")
+			delete(fields, "timer_seconds")
+			records[key] = record.Encode(fields)
+		}
+	}
+	must.Get(0, p.store.Commit(&Batch{Puts: records}))
 }
 
 func toJSON(m proto.Message) json.RawMessage {

@@ -134,7 +134,7 @@ func (w *world) checkStateFirst(m *moment) {
 		// The user's own changes come on top of that state, and a doubted timeline takes no marks.
 		acts := m.in.Timeline == id && m.in.Do != "follow" && m.in.Do != "window"
 		differs := t != nil && (t.Doubt != NoDoubt || t.Rewound || !t.Unsent.IsZero())
-		if acts || differs || !w.link.Dialogs && (t == nil || t.Left) {
+		if acts || differs {
 			delete(w.began, id)
 			continue
 		}
@@ -143,7 +143,7 @@ func (w *world) checkStateFirst(m *moment) {
 		}
 		before, after := m.before.row(id), m.after.row(id)
 		if b.dialog == nil {
-			w.require(!w.link.Dialogs || after.Unread <= before.Unread, "old state: %s counts after a removal", id)
+			w.require(after.Unread <= before.Unread, "old state: %s counts after a removal", id)
 			continue
 		}
 		d, shown := b.dialog, describeTimeline(t.Timeline)
@@ -160,8 +160,8 @@ func (w *world) checkStateFirst(m *moment) {
 
 // hasSettings reports whether a timeline has the settings and the timer of a dialog, and the device the user's blocks.
 func (w *world) hasSettings(t Timeline, d *pb.Dialog) bool {
-	blocks := !w.link.HasTerms() || w.blocks.HasUnsent() || slices.Equal(w.Blocks(), w.cluster.blocks)
-	return !w.link.Dialogs || blocks && t.Dialog.Muted == d.Muted && t.Pinned == d.Pinned &&
+	blocks := w.blocks.HasUnsent() || slices.Equal(w.Blocks(), w.cluster.blocks)
+	return blocks && t.Dialog.Muted == d.Muted && t.Pinned == d.Pinned &&
 		t.Attributes[tidemark.TimerAttribute] == d.Preview.Attributes[tidemark.TimerAttribute]
 }
 

@@ -44,7 +44,6 @@ var spaceStories = map[string]func(*world){
 // beyondBudget observes the empty group on a device that evicts all that it may.
 func (w *world) beyondBudget() *observed {
 	w.configure(func(s *script) { s.MaxStoreBytes = 1 })
-	w.dialogs = true
 	w.settle()
 	w.join(group, "writer", 1)
 	w.settle()
@@ -125,7 +124,7 @@ func TestTheBudgetTakesTheOldestOfTheLargest(t *testing.T) {
 	w.show("room")
 	w.flood("hall", 10)
 	w.flood("room", 400)
-	for id, old := range w.ledger.Timelines { // as a version without a budget has stored them
+	for id, old := range w.ledger.Timelines { // the format without Bytes
 		old.Bytes = 0
 		must.Get(0, w.store.Commit(&Batch{Puts: map[string][]byte{"t" + id: record.Encode(old.Timeline)}}))
 	}
@@ -144,14 +143,13 @@ func TestTheBudgetTakesTheOldestOfTheLargest(t *testing.T) {
 	w.require(len(large.window.Messages) == 500, "it shows %d messages", len(large.window.Messages))
 }
 
-// With each kind of gateway, a window must not fetch and lose its entries in turn.
+// In either version of the protocol, a window must not fetch and lose its entries in turn.
 func TestWindowsComeToRestBeyondTheBudget(t *testing.T) {
 	for seed := range max(*askedScripts, 10) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			d := &dice{Rand: rand.New(rand.NewPCG(uint64(seed), 2)), world: newWorld(script{})}
-			age := seed % 5
-			d.dialogs, d.tags, d.terms, d.newer = age >= 1, age >= 2, age >= 3, age >= 4
-			d.cluster.terms, d.version2, d.recording = d.terms, d.newer, false
+			d.terms, d.newer = seed%4 >= 2, seed%2 == 1
+			d.version2, d.recording = d.newer, false
 			d.restartWithBudget(1)
 			d.tellStory(t, func(*world) {
 				d.join(group, "writer", 1)
@@ -250,7 +248,7 @@ func TestTheInboxDropsOldReferences(t *testing.T) {
 func TestProgress(t *testing.T) {
 	for _, version2 := range []bool{false, true} {
 		w := newWorld(script{Pushes: true})
-		w.dialogs, w.version2 = version2, version2
+		w.version2 = version2
 		w.require(w.Progress() == Progress{Sent: true}, "a new device has %+v", w.Progress())
 		w.flood(group, 1)
 		w.disconnect()

@@ -247,17 +247,6 @@ func TestStories(t *testing.T) {
 	}
 }
 
-// The stories that begin with a gateway without dialogs must also hold with one that has them.
-func TestStoriesWithDialogs(t *testing.T) {
-	for name, story := range allStories() {
-		t.Run(name, func(t *testing.T) {
-			w := newWorld(script{Name: name})
-			w.dialogs = true
-			w.tellStory(t, story)
-		})
-	}
-}
-
 func (w *world) tellStory(t *testing.T, story func(*world)) {
 	defer func() {
 		if broken := recover(); broken != nil {

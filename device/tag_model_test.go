@@ -19,12 +19,6 @@ import (
 // modelMillis is where the server times of the model begin.
 const modelMillis = 1_800_000_000_000
 
-func isAboutTags(f *pb.DeviceFrame) bool {
-	marks := func(u *pb.DialogUpdate) bool { return len(u.ReadTags) > 0 }
-	return f.GetRead() != nil || f.GetCountTags() != nil ||
-		slices.ContainsFunc(f.GetUpdateDialogs().GetUpdates(), marks)
-}
-
 func (l *modelLog) visible() []*pb.Message { return l.entries[max(l.first, l.cursors[me].floor)-1:] }
 
 func (l *modelLog) countTag(tag string) *pb.TagCount {
@@ -240,7 +234,7 @@ func (d *dice) useTags() {
 func (w *world) checkViews() {
 	for _, o := range w.observed {
 		l := w.cluster.log(o.Timeline)
-		if l == nil || l.removed || w.ledger.Timelines[o.Timeline] == nil || !w.link.HasTags() ||
+		if l == nil || l.removed || w.ledger.Timelines[o.Timeline] == nil || !w.link.Up ||
 			w.isOutOfReach(o.Timeline) {
 			continue
 		}

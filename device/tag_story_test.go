@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/device/internal/link"
 	"tidemark/device/internal/outbox"
 	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
@@ -15,7 +14,6 @@ import (
 
 // withTags has the user in a conversation with one message. The device has not connected yet.
 func (w *world) withTags() {
-	w.dialogs, w.tags = true, true
 	w.join(group, "writer", 1)
 	w.write(group, "bob", 1)
 }
@@ -133,8 +131,8 @@ var tagStories = map[string]func(*world){
 		w.submit(Edit, group, "keeps its thread", 2)
 		w.retag(group, 3, "thread/1")
 		w.retag(group, 4)
-		w.settlesAt(thread, "[2,3,5] tagged=3:0:0")
-		w.displays(main, "[1 replies=3:0:0,4]")
+		w.settlesAt(thread, "[2,3,4,5] tagged=4:0:0")
+		w.displays(main, "[1 replies=4:0:0]")
 	},
 	"a-page-is-checked-and-overtaken": func(w *world) {
 		w.withTags()
@@ -163,25 +161,6 @@ var tagStories = map[string]func(*world){
 			w.do(input{Do: "submit", Operation: op})
 			w.require(len(w.outbox.Operations()) == 0, "the outbox took %q", tags)
 		}
-	},
-	"tags-wait-for-an-upgrade": func(w *world) {
-		w.withTags()
-		w.tags = false
-		w.post(group, "bob", "thread/1")
-		w.settlesAt(w.observe(group, View{Tag: "thread/1", Count: 9}), "[2] tagged=1:0:0")
-		w.sendTagged(group, "like", "react/1/a")
-		w.endedWith("like", outbox.Unsupported)
-		w.do(input{Do: "mark_tag_read", Timeline: group, Tag: "thread/1", Last: 2})
-		w.tags, w.cluster.untagged = true, true
-		w.restart()
-		w.do(input{Do: "retry", Timeline: group, ID: "like"})
-		w.submit(Append, group, "plain", 0)
-		all := w.observe(group, View{Count: 9})
-		w.settlesAt(all, "[1,2,3]")
-		w.endedWith("like", "UPGRADE_INCOMPLETE")
-		w.cluster.untagged = false
-		w.pass(link.DialogsRetry.Milliseconds())
-		w.settlesAt(all, "[1 replies=1:0:0,2,3]")
 	},
 	"a-reply-finds-no-other-root-after-a-restore": func(w *world) {
 		w.withTags()

@@ -11,7 +11,7 @@ import (
 // TagsOf returns the tags of a message. A revision entry and a copy in an inbox have none: the cluster indexes neither.
 func TagsOf(m *pb.Message) tidemark.Tags { return record.TagsOf(m) }
 
-// reactionType lets apps that know no tags, such as the chat of earlier releases, leave reactions out.
+// reactionType lets apps that ignore tags leave reactions out.
 const reactionType = "reaction"
 
 // React gives a reaction to a message, by way of the outbox. Windows show it at once. The user counts once for a key.

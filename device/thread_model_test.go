@@ -16,15 +16,6 @@ import (
 
 const hiddenReader = me + "#" + ledger.HiddenDevice
 
-func isAboutThreads(f *pb.DeviceFrame) bool {
-	isNew := func(u *pb.DialogUpdate) bool {
-		return u.NotificationLevel != 0 || len(u.FollowThreads)+len(u.LeaveThreads) > 0
-	}
-	return f.GetListThreads() != nil || f.GetListBlocks() != nil || f.GetUpdateBlocks() != nil ||
-		slices.ContainsFunc(f.GetUpdateDialogs().GetUpdates(), isNew) ||
-		slices.ContainsFunc(f.GetAck().GetItems(), func(item *pb.AckItem) bool { return item.MainReadSeqId != 0 })
-}
-
 func (l *modelLog) isMain(e *pb.Message) bool {
 	return record.IsAloud(e) && (!l.collapsed || e.ThreadSeqId == 0)
 }
@@ -168,7 +159,7 @@ func (d *dice) useThreads() {
 	switch n := d.IntN(24); {
 	case n < 5 && d.cluster.dialogs()[id] == nil && !d.cluster.refuses(id):
 		d.markElsewhere(id, 0, 1)
-	case n < 5 && !d.mixed:
+	case n < 5:
 		d.collapse(id, d.IntN(6) > 0)
 	case n < 12:
 		d.post(id, "bob", fmt.Sprint("thread/", root), []string{"@alice", "@all", "other"}[d.IntN(3)])

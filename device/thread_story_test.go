@@ -164,18 +164,6 @@ var threadStories = map[string]func(*world){
 		w.restore(backup)
 		w.keeps("unread=1", "threads=1[1:1:0]")
 	},
-	"an-older-gateway-gets-plain-marks-and-mutes": func(w *world) {
-		w.withTerms()
-		w.terms = false
-		w.restart()
-		w.at(1, "mark_main_read")
-		w.update(group, DialogUpdate{Muted: new(true), NotificationLevel: tidemark.NotifyNothing})
-		w.do(input{Do: "block", ID: "bob"})
-		w.keeps("unread=0", "muted=0", "blocked")
-		w.told("refused conv/a UNSUPPORTED")
-		w.terms = true
-		w.keeps("blocked")
-	},
 	"a-level-is-a-mute": func(w *world) {
 		w.withTerms()
 		w.update(group, DialogUpdate{NotificationLevel: tidemark.NotifyNothing})
@@ -214,20 +202,6 @@ var threadStories = map[string]func(*world){
 		w.post(group, "bob", "thread/1")
 		w.settle()
 		w.require(!w.ledger.Timelines[group].Hidden, "a new reply has not brought it back")
-	},
-	"a-collapsed-reply-ends-no-hide-without-dialogs": func(w *world) {
-		w.withTerms()
-		w.collapse(group, true)
-		w.at(0, "hide")
-		w.settle()
-		w.terms, w.dialogs = false, false
-		w.restart()
-		w.settle()
-		w.post(group, "bob", "thread/1")
-		w.settle()
-		w.restart()
-		w.settle()
-		w.has(group, "hidden")
 	},
 	"the-end-of-a-hide-outlasts-a-restore": func(w *world) {
 		w.withTerms()

@@ -1,7 +1,6 @@
 package device
 
 import (
-	"cmp"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -14,14 +13,9 @@ import (
 
 // This file adds the terms of messages to the model. A message expires only when a test says so.
 
-func isAboutTerms(f *pb.DeviceFrame) bool {
-	r := cmp.Or(f.GetAppend(), &pb.AppendRequest{})
-	return r.TimerSeconds != nil || r.ExpiresAt != nil || f.GetRead().GetWithoutExpired() || isAboutThreads(f)
-}
-
 // fixTerms gives a message that was just added its expiry and its thread.
 func (m *model) fixTerms(entry *pb.Message, r *pb.AppendRequest) *pb.Message {
-	if !m.terms || TagsOf(entry).IsReaction() {
+	if TagsOf(entry).IsReaction() {
 		return entry
 	}
 	timer, _ := tidemark.ParseTimer("", m.logs[r.Timeline].timer)

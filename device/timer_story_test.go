@@ -13,12 +13,16 @@ import (
 
 // withTerms has the user in a conversation with one lasting message, which the returned window shows.
 func (w *world) withTerms() *observed {
-	w.terms, w.cluster.terms = true, true
 	w.withTags()
 	w.setClock(0)
 	all := w.observe(group, View{Count: 9})
 	w.settlesAt(all, "[1]")
 	return all
+}
+
+func (w *world) restartWithoutTerms() {
+	w.connected = false
+	w.do(input{Do: "restart_without_terms"})
 }
 
 func (w *world) setTimer(seconds string) {
@@ -195,22 +199,6 @@ var timerStories = map[string]func(*world){
 		w.settle()
 		w.lasts("lasting", 0)
 	},
-	"an-older-gateway-gets-no-timed-message": func(w *world) {
-		w.withTerms()
-		w.setTimer("100")
-		w.terms = false
-		w.restart()
-		w.queue("secret")
-		w.setTimer("")
-		w.holds("text-m1", "secret "+outbox.Unsupported)
-		w.queue("lasting")
-		w.settle()
-		w.terms = true
-		w.restart()
-		w.do(input{Do: "retry", Timeline: group, ID: "secret"})
-		w.holds("text-m1 lasting secret")
-		w.lasts("secret", 100)
-	},
 	"an-expired-message-arrives-once": func(w *world) {
 		all := w.withTerms()
 		w.setTimer("100")
@@ -273,17 +261,18 @@ var timerStories = map[string]func(*world){
 			w.displays(all, then[1])
 		}
 	},
-	"messages-from-an-older-gateway-get-their-terms": func(w *world) {
+	"messages-stored-without-terms-get-them": func(w *world) {
 		w.withTags()
 		w.setClock(0)
-		w.setTimer("100")
 		w.settle()
+		w.disconnect()
 		w.post(group, "bob", "thread/1")
-		w.settle()
 		reply := w.cluster.logs[group].entries[1]
-		w.terms, w.cluster.terms = true, true
+		reply.ThreadSeqId = 0
+		w.settle()
+		w.restartWithoutTerms()
+		w.setTimer("100")
 		w.cluster.fixTerms(reply, &pb.AppendRequest{Timeline: group})
-		w.restart()
 		w.revise(group, 2, "")
 		w.settlesAt(w.observe(group, View{WithoutReplies: true, Count: 9}), "[1]")
 		w.has(group, "timer=100")
@@ -291,11 +280,10 @@ var timerStories = map[string]func(*world){
 	"a-message-with-unknown-terms-does-not-come-back-lasting": func(w *world) {
 		w.withTags()
 		backup := w.cluster.clone()
-		w.setTimer("100")
 		w.settlesAt(w.observe(group, View{Count: 9}), "[1]")
 		w.act(Append, "secret", 0)
-		w.terms, w.cluster.terms, backup.terms = true, true, true
-		w.restart()
+		w.restartWithoutTerms()
+		w.setTimer("100")
 		w.settle()
 		w.restore(backup)
 		w.settle()

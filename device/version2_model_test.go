@@ -26,7 +26,6 @@ type modelSession2 struct {
 }
 
 func (w *world) hello() {
-	w.cluster.digests = true
 	w.session.v2 = &modelSession2{unsettled: map[uint64]bool{}, open: map[string]bool{}}
 	w.do(input{Do: "hello"})
 	w.session.v2.lastOfHello = uint64(len(w.requests))

@@ -11,7 +11,7 @@ import (
 
 // chatting has the group with Bob on the screen, by version 2, after one message of the user. It returns a backup.
 func (w *world) chatting() *model {
-	w.dialogs, w.version2 = true, true
+	w.version2 = true
 	return w.withBob("hello")
 }
 
@@ -195,7 +195,7 @@ var version2Stories = map[string]func(*world){
 		w.sendsAfter(1000, "unsubscribe")
 	},
 	"v2-first-messages-come-once": func(w *world) {
-		w.dialogs, w.version2 = true, true
+		w.version2 = true
 		for _, id := range []string{"conv/a", "conv/b"} {
 			w.join(id, "writer", 1)
 			w.write(id, "bob", 1)
@@ -355,7 +355,7 @@ func TestRestoresWithVersion2(t *testing.T) {
 		for name, story := range stories {
 			t.Run(name, func(t *testing.T) {
 				w := newWorld(script{Name: name})
-				w.dialogs, w.version2 = true, true
+				w.version2 = true
 				w.tellStory(t, story)
 			})
 		}
@@ -364,7 +364,7 @@ func TestRestoresWithVersion2(t *testing.T) {
 
 func TestMoreConversationsThanOneRequestTakes(t *testing.T) {
 	w := newWorld(script{})
-	w.recording, w.dialogs, w.version2 = false, true, true
+	w.recording, w.version2 = false, true
 	w.tellStory(t, func(w *world) {
 		w.settle()
 		for n := range 300 {

@@ -82,7 +82,7 @@ func (w *watcher) list(id string, room *room) {
 	request := &pb.ListCursorsRequest{
 		By: &pb.ListCursorsRequest_Timeline{Timeline: id}, PageSize: link.MaxCursors, PageToken: room.nextPage,
 	}
-	if !room.named && room.nextPage == "" && d.replica.link.HasTerms() && !slices.Contains(w.sent.GetReceipts(), id) {
+	if !room.named && room.nextPage == "" && !slices.Contains(w.sent.GetReceipts(), id) {
 		request.CountsAbove = new(uint32(namedReaders))
 	}
 	d.mu.Unlock()

@@ -34,12 +34,9 @@ type world struct {
 	tails         map[string]uint64
 	// syncLimit is that of model.answer.
 	syncLimit uint64
-	// dialogs says that the gateway of the next connection knows them, and session is what the present one knows.
-	dialogs bool
+	// session is what the gateway knows of the present connection.
 	session modelSession
-	// tags says that a gateway with dialogs knows tags too, and terms the same of terms.
-	tags, terms bool
-	// version2 says that it also speaks that, and crowded that it calls all messages so.
+	// version2 says that the gateway speaks that, and crowded that it calls all messages so.
 	version2, crowded bool
 	observed          []*observed
 	// withheld has the last message of each timeline that the cluster withholds. Unless restsAt is 0, settle leaves out
@@ -172,14 +169,13 @@ const reusedID = "reused"
 func (w *world) connect() {
 	w.requests, w.answers, w.news, w.tails, w.connected = nil, nil, nil, map[string]uint64{}, true
 	w.noteBeginning()
-	w.session = modelSession{dialogs: w.dialogs && !w.cluster.old}
+	w.session = modelSession{}
 	w.session.follows, w.session.posted = map[string]*pb.Follow{}, map[string]uint64{}
-	if w.session.dialogs && w.version2 {
+	if w.version2 {
 		w.hello()
 		return
 	}
-	dialogs := w.session.dialogs
-	w.do(input{Do: "connected", Dialogs: dialogs, Tags: dialogs && w.tags, Terms: dialogs && w.terms})
+	w.do(input{Do: "connected"})
 }
 
 func (w *world) disconnect() {
@@ -330,7 +326,7 @@ func (w *world) pass(millis int64) {
 	}
 }
 
-// farMillis is the time from which a wake is for the end of a mute, or for another try of dialogs.
+// farMillis is the time from which a wake is for the end of a mute.
 const farMillis = 30_000
 
 // settle lets everything arrive, until nothing more happens.
@@ -440,9 +436,7 @@ func (w *world) checkComplete() {
 func (w *world) checkUnread(id string) {
 	if t := w.ledger.Timelines[id]; t != nil && w.cluster.log(id) != nil && !w.cluster.refuses(id) {
 		want := w.cluster.cursor(id)
-		// Through a gateway without terms, the device and the cluster cannot tell each other their blocks.
-		apart := !w.link.HasTerms() && (w.cluster.blocksVersion > 0 || len(w.Blocks()) > 0)
-		mentions := apart || t.UnreadMentions == want.UnreadMentions && t.NextMention == want.NextMentionSeqId
+		mentions := t.UnreadMentions == want.UnreadMentions && t.NextMention == want.NextMentionSeqId
 		w.require(t.Unread == want.GetUnread() && mentions && !t.Stale, "unread differs: %s, and the cluster has %v",
 			describeTimeline(t.Timeline), want)
 	}

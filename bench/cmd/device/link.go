@@ -104,7 +104,14 @@ func (l *link) answer(f *pb.DeviceFrame) *pb.GatewayFrame {
 	case f.GetAck() != nil:
 		answer.Content = &pb.GatewayFrame_Ack{Ack: &pb.AckResponse{}}
 	case f.GetListCursors() != nil:
-		cursors := []*pb.Cursor{{Timeline: screen, LastSeqId: uint64(len(l.messages))}}
+		var cursors []*pb.Cursor
+		for _, id := range f.GetListCursors().GetTimelines() {
+			c := &pb.Cursor{Timeline: id, Preview: &pb.Preview{}}
+			if id == screen {
+				c.LastSeqId = uint64(len(l.messages))
+			}
+			cursors = append(cursors, c)
+		}
 		answer.Content = &pb.GatewayFrame_ListCursors{
 			ListCursors: &pb.ListCursorsResponse{Cursors: cursors, History: history},
 		}

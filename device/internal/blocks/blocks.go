@@ -150,13 +150,13 @@ func (b *Blocks) save() {
 func (b *Blocks) IsOutdated() bool {
 	restored := (len(b.stored.Users) > 0 || b.stored.Version > 0) && b.stored.History != b.ledger.Account.History
 	announced := b.link.BlocksVersion
-	return b.link.HasTerms() && announced != nil && (*announced != b.stored.Version || restored)
+	return announced != nil && (*announced != b.stored.Version || restored)
 }
 
 // Request lists the blocks if the cluster has others, or else sends the next changes.
 func (b *Blocks) Request() {
 	switch {
-	case !b.link.HasTerms() || b.link.Busy[link.Blocking]:
+	case b.link.Busy[link.Blocking]:
 	case b.IsOutdated():
 		b.List(link.Blocking, func() {})
 	case b.link.MayWrite() && !b.link.AwaitsSync() && len(b.stored.Unsent) > 0:

@@ -36,7 +36,7 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	}
 	if ds.ledger.IsFeed(t.ID) {
 		ds.stream.RaiseFloor(t, c.GetFirstSeqId())
-		if ds.stream.IsFarBehind(t, last) || ds.link.Dialogs && ds.link.Live {
+		if ds.stream.IsFarBehind(t, last) || ds.link.Live {
 			t.Announced = max(t.Announced, last)
 		}
 		return
@@ -58,7 +58,7 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	// An answer that is older than what the device knows is asked for again.
 	behind := c.GetReadSeqId() < t.Read || t.Rewound || t.Cleared > 0
 	t.Stale = t.Overtaken || last < t.Complete || behind && !t.Unackable ||
-		t.Unseen && ds.link.Dialogs && ds.link.HasPreviews()
+		t.Unseen && ds.link.Previews > 0
 	if ds.marks.Take(t, c.GetReadSeqId(), floor); t.Stale {
 		return
 	}
@@ -81,7 +81,7 @@ func (ds *Dialogs) takeCounts(t *ledger.Timeline, c *pb.Cursor) {
 	case ok && (t.CollapsedThreads || t.Expired >= t.Floor || len(t.Blanks) > 0):
 		t.SetTally(stored.Tally) // the cluster may have yet to trim or to redact
 	case ok && stored.Unread != c.GetUnread() && !t.Unackable:
-		t.Doubt = record.Suspected // an older cluster tells of a trim below what the device has by nothing but this
+		t.Doubt = record.Suspected // the store has other entries than the cluster
 	}
 	t.Counted = last
 	t.Uncounted = false
@@ -132,9 +132,7 @@ func (ds *Dialogs) takeUnlisted(t *ledger.Timeline, mayBeRemoved bool) {
 	}
 	t.Stale = true
 	if t.Role != "" && t.Overtaken { // the answer may be older than the join
-		if ds.link.Dialogs {
-			ds.link.Relist()
-		}
+		ds.link.Relist()
 		return
 	}
 	t.Listed = false
@@ -166,13 +164,7 @@ func (ds *Dialogs) endList() {
 	}
 }
 
-func cursorsRequest(reader string, timelines []string) *pb.DeviceFrame {
-	return &pb.DeviceFrame{Request: &pb.DeviceFrame_ListCursors{ListCursors: &pb.ListCursorsRequest{
-		By: &pb.ListCursorsRequest_Reader{Reader: reader}, Timelines: timelines,
-	}}}
-}
-
-// cursorsFailed asks for fewer previews if they did not fit, and for none if a node does not know them.
+// cursorsFailed asks for fewer previews if they did not fit.
 func (ds *Dialogs) cursorsFailed(request *pb.ListCursorsRequest, p *pb.Problem) {
 	if request.GetWithPreviews() && p.GetTitle() == "INVALID_ARGUMENT" {
 		ds.link.Previews = (len(request.GetTimelines()) + 2) / 4
@@ -184,8 +176,8 @@ func (ds *Dialogs) cursorsFailed(request *pb.ListCursorsRequest, p *pb.Problem) 
 // AskCursors asks for the counts that are stale. The first answer of a connection also tells the history.
 func (ds *Dialogs) AskCursors(stale []*ledger.Timeline) {
 	l := ds.link
-	previews := l.Greeted && l.HasPreviews() && stale[0].Unseen
-	if l.Greeted && l.HasPreviews() { // the others come with the next request
+	previews := l.Greeted && l.Previews > 0 && stale[0].Unseen
+	if l.Greeted && l.Previews > 0 { // the others come with the next request
 		stale = slices.DeleteFunc(stale, func(t *ledger.Timeline) bool { return t.Unseen != previews })
 	}
 	if previews {
@@ -198,18 +190,18 @@ func (ds *Dialogs) AskCursors(stale []*ledger.Timeline) {
 		had[t.ID] = t.Announced
 		t.Overtaken = false
 	}
-	all, frame := ledger.AskedOf(stale), cursorsRequest(ds.ledger.Config.User, ids)
+	request := &pb.ListCursorsRequest{By: &pb.ListCursorsRequest_Reader{Reader: ds.ledger.Config.User}, Timelines: ids}
 	if previews {
-		addPreviews(frame.GetListCursors())
+		request.WithPreviews, request.MaxBytes = true, link.MaxAnswerBytes
 	}
+	all, frame := ledger.AskedOf(stale), &pb.DeviceFrame{Request: &pb.DeviceFrame_ListCursors{ListCursors: request}}
 	ds.link.Ask(link.Counting, frame, func(f *pb.GatewayFrame) {
 		page := f.GetListCursors()
 		if page == nil {
-			ds.cursorsFailed(frame.GetListCursors(), f.GetProblem())
+			ds.cursorsFailed(request, f.GetProblem())
 			return
 		}
 		ds.stream.TakeHistory(page.GetHistory())
-		learnVersion(l, page)
 		l.Greeted = true
 		current := map[string]bool{}
 		for _, t := range all {
@@ -246,29 +238,18 @@ func (ds *Dialogs) takePreview(t *ledger.Timeline, c *pb.Cursor) {
 		return
 	}
 	t.Attributes = p.GetAttributes()
-	if ds.ledger.Account.Terms || t.TimerSeconds != nil {
-		t.TimerSeconds = new(uint32(tidemark.TimerOf(t.Attributes).Seconds()))
-	}
+	t.TimerSeconds = new(uint32(tidemark.TimerOf(t.Attributes).Seconds()))
 	if t.Unseen = t.Overtaken || c.GetLastSeqId() < t.Complete; t.Unseen {
 		return
 	}
 	t.Previewed = c.GetLastSeqId()
-	if t.Dialog.Exists && p.GetNewest() != nil && !ds.ledger.Account.Terms { // with timers, a newer one may have gone
-		t.ActivityMillis = 0 // it may be that of a message which a restore has lost
-	}
 	t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(p.GetNewest().GetServerTime()))
 	if newest := record.WithoutGap(p.GetNewest()); !proto.Equal(t.Newest, newest) {
 		t.Newest = newest
 	}
-	if ds.link.HasState || !ds.link.Dialogs { // otherwise the inbox tells
+	if ds.link.HasState { // otherwise the inbox tells
 		ds.stream.TakeRole(t, c)
 	}
-}
-
-// addPreviews names the bound of a gateway's answers itself: an older one passes the request on as it is.
-func addPreviews(request *pb.ListCursorsRequest) {
-	request.WithPreviews = true
-	request.MaxBytes = link.MaxAnswerBytes
 }
 
 // joinedAfter returns a SeqId that is not after the join, and near it.

@@ -50,8 +50,6 @@ const (
 
 // listing is what a connection knows of the list.
 type listing struct {
-	// retryAt is when a connection without sync_dialogs tries that again, or zero.
-	retryAt   time.Time
 	pageToken string
 	roll      roll
 	// The next sync begins at syncAt or later. synced says that one has ended.
@@ -67,16 +65,11 @@ type listing struct {
 
 // Begin decides how a new connection gets the list.
 func (ds *Dialogs) Begin() {
-	if !ds.link.KnowsTerms {
-		ds.learnTerms(false)
-	}
-	dialogs := ds.link.Dialogs
-	incomplete := len(ds.ledger.Account.Forgotten) > 0
+	ds.upgradeList()
 	for _, t := range ds.ledger.Timelines {
-		incomplete = incomplete || t.Listed && !t.Dialog.Exists // an older version may have written the store since
-		t.Unseen = t.Unseen || t.Stale && dialogs
+		t.Unseen = t.Unseen || t.Stale
 	}
-	if incomplete || !dialogs {
+	if len(ds.ledger.Account.Forgotten) > 0 {
 		ds.link.Relist()
 	}
 	account, inbox := &ds.ledger.Account, ds.ledger.Timelines[ds.ledger.Inbox()]
@@ -104,7 +97,7 @@ func (ds *Dialogs) SetForgotten(id string, forgotten bool) {
 // Greet sends the request whose answer tells the history.
 func (ds *Dialogs) Greet() {
 	l := ds.link
-	if l.Dialogs && !l.HasState {
+	if !l.HasState {
 		ds.syncDialogs(greetingBytes)
 		return
 	}
@@ -120,15 +113,13 @@ func (ds *Dialogs) isMany(entries uint64) bool {
 // MayBeFlooded reports whether the inbox may be far behind by pushes, of which no dialog tells.
 func (ds *Dialogs) MayBeFlooded() bool {
 	l, inbox := ds.link, ds.ledger.Timelines[ds.ledger.Inbox()]
-	return l.Dialogs && !l.Live && !inbox.Probed && ds.stream.MaySkip(inbox) &&
+	return !l.Live && !inbox.Probed && ds.stream.MaySkip(inbox) &&
 		ds.isMany(inbox.Complete-min(inbox.Complete, ds.inboxFrom))
 }
 
 // List asks for the next part of the list, if one is due.
 func (ds *Dialogs) List() {
 	switch l := ds.link; {
-	case !l.Dialogs:
-		ds.listWithoutDialogs()
 	case l.Listed && ds.pageToken == "" && !l.Changed || !ds.link.HasWholeInbox():
 	case ds.ledger.Account.Token == "" && !ds.inboxAsked:
 		ds.Greet()
@@ -156,25 +147,23 @@ func (ds *Dialogs) syncDialogs(maxBytes uint32) {
 		ds.syncAt = ds.ledger.Now.Add(syncGap)
 	}
 	ds.link.Ask(link.Counting, syncFrame(request), func(f *pb.GatewayFrame) {
-		switch p := f.GetProblem(); {
-		case !l.Dialogs:
-		case f.GetSyncDialogs() != nil:
-			ds.takeSync(f.GetSyncDialogs(), first)
-		case link.LacksDialogs(p) || !link.MayPass(p):
-			ds.FallBack()
-		default:
-			l.Listed = l.Listed && !first
-			ds.link.Pause(p)
+		if page := f.GetSyncDialogs(); page != nil {
+			ds.takeSync(page, first)
+			return
+		}
+		// That includes UPGRADE_INCOMPLETE, while a restored cluster reconciles its dialogs.
+		l.Listed = l.Listed && !first
+		l.Pause(f.GetProblem())
+		if !link.MayPass(f.GetProblem()) { // the token may be the reason
+			l.Relist()
 		}
 	})
 }
 
 func (ds *Dialogs) takeSync(page *pb.SyncDialogsResponse, first bool) {
 	l := ds.link
-	l.Modern = true
 	ds.stream.TakeHistory(page.GetHistory())
 	l.HasState = l.HasState || ds.ledger.Timelines[ds.ledger.Inbox()].Doubt == record.Restored
-	ds.learnTerms(l.KnowsTerms && page.BlocksVersion != nil)
 	l.BlocksVersion = page.BlocksVersion
 	if page.GetFromStart() && ds.ledger.Account.Token != "" {
 		ds.ledger.SetToken("")
@@ -217,7 +206,7 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 		t.HiddenTo = d.GetLastSeqId()
 	}
 	// A hide that the device repeats changes nothing, so no later sync would tell.
-	if !d.GetHidden() && ds.link.HasTerms() {
+	if !d.GetHidden() {
 		t.Revived = max(t.Revived, t.Dialog.HiddenBefore)
 	}
 	if d.GetLastSeqId() >= t.Complete || t.Doubt == record.Restored {
@@ -282,54 +271,16 @@ func (ds *Dialogs) endSync(token string) {
 // TakeChanged takes the news that a dialog or the user's grants have changed.
 func (ds *Dialogs) TakeChanged(news *pb.DialogsChanged) {
 	ds.link.Resync()
-	if !ds.retryAt.IsZero() {
-		ds.retryAt = ds.ledger.Now
-	}
 	if news.GetAccess() {
 		ds.link.Grants++
 		ds.ledger.EndRefusals()
 	}
 }
 
-// LearnTags takes a welcome. A list that an older device or gateway has brought lacks the mentions.
-func (ds *Dialogs) LearnTags() {
-	knows := ds.link.KnowsTags
-	if ds.ledger.Account.Mentions == knows {
-		return
-	}
-	ds.ledger.Account.Mentions = knows
-	ds.ledger.StoreAccount()
-	if knows {
-		ds.link.Relist()
-	}
-}
-
-// learnTerms notes whether the gateway and the cluster know terms. What the device has stored before lacks them.
-func (ds *Dialogs) learnTerms(knows bool) {
-	ds.link.ToldOfTerms = true
-	if ds.ledger.Account.Terms == knows {
-		return
-	}
-	ds.ledger.Account.Terms = knows
-	ds.ledger.StoreAccount()
-	if !knows {
-		return
-	}
-	if ds.ledger.Account.Token != "" || ds.pageToken != "" {
-		ds.link.Relist()
-	}
-	for id, t := range ds.ledger.Timelines {
-		if len(t.Intervals) > 0 && t.TimerSeconds == nil && !ds.ledger.IsFeed(id) {
-			ds.ledger.Change(id).Termless = t.Complete
-			t.Unsummed, t.Void = t.Intervals, nil
-		}
-	}
-}
-
 // IsCurrent reports whether the list has every change that the connection has heard of.
 func (ds *Dialogs) IsCurrent() bool {
 	l := ds.link
-	return l.Greeted && l.Listed && ds.pageToken == "" && !l.Busy[link.Counting] && !(l.Dialogs && l.Changed)
+	return l.Greeted && l.Listed && ds.pageToken == "" && !l.Busy[link.Counting] && !l.Changed
 }
 
 // HasSynced reports whether a sync has ended on the present connection.

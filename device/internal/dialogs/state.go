@@ -15,7 +15,7 @@ import (
 // Prepare asks for what the backlog waits for: the next page of the state, and then the inbox's cursor if that is due.
 func (ds *Dialogs) Prepare() {
 	switch l, inbox := ds.link, ds.ledger.Timelines[ds.ledger.Inbox()]; {
-	case !l.Dialogs || l.Busy[link.Counting]:
+	case l.Busy[link.Counting]:
 	case !l.HasState:
 		ds.syncDialogs(link.MaxAnswerBytes)
 	case ds.probes && !inbox.Probed:
@@ -27,7 +27,7 @@ func (ds *Dialogs) Prepare() {
 // HoldsInbox reports whether a timeline is the inbox, and is not subscribed to yet because it may have to skip.
 func (ds *Dialogs) HoldsInbox(t *ledger.Timeline) bool {
 	l := ds.link
-	return t.ID == ds.ledger.Inbox() && l.Dialogs && ds.stream.MaySkip(t) && (!l.HasState || ds.probes && !t.Probed)
+	return t.ID == ds.ledger.Inbox() && ds.stream.MaySkip(t) && (!l.HasState || ds.probes && !t.Probed)
 }
 
 // takePage takes a page of a sync. Only the last one's token is stored: what a whole list lacks is known only then.
@@ -35,7 +35,7 @@ func (ds *Dialogs) takePage(page *pb.SyncDialogsResponse, first bool) {
 	l := ds.link
 	early := !l.HasState || !ds.inboxAsked // the page may be ahead of the inbox
 	switch {
-	case !l.Listed || !l.Dialogs:
+	case !l.Listed:
 		return
 	case !page.GetFromStart():
 	case !first || early && l.HasState:

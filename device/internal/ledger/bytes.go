@@ -9,7 +9,7 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// IsWeighed reports whether Bytes is known. Older versions have not counted it.
+// IsWeighed reports whether Bytes is known. A stored timeline may lack that field.
 func IsWeighed(t *record.Timeline) bool { return t.Bytes > 0 || len(t.Intervals) == 0 }
 
 // BytesOf returns the size of a stored entry with its key.

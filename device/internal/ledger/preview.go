@@ -50,7 +50,7 @@ func (l *Ledger) offerPreview(t *Timeline, m *pb.Message) {
 	}
 }
 
-// isSurelyMain reports whether an entry is known to be in the main line. Without terms, any reply may be collapsed.
+// isSurelyMain reports whether an entry is known to be in the main line. Without Account.Terms, a reply is not.
 func (l *Ledger) isSurelyMain(t *Timeline, m *pb.Message) bool {
 	return record.IsAloud(m) && (record.TagsOf(m).Thread == 0 || l.Account.Terms && !t.CollapsedThreads)
 }

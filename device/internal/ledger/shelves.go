@@ -20,7 +20,7 @@ type shelf struct {
 	Intervals record.Intervals `json:"intervals"`
 }
 
-// timelineRecord is a timeline in the store. An older version drops Shelved when it writes, which voids the shelves.
+// timelineRecord is a timeline in the store. Without Shelved it has all its intervals, and its shelves are void.
 type timelineRecord struct {
 	record.Timeline
 	Shelved bool `json:"shelved,omitempty"`

@@ -48,8 +48,8 @@ type Access struct {
 	Refusals
 	// Heard says that a subscription has told where the timeline ends.
 	Subscribed, Heard bool
-	// Probed says that the user's cursor was asked for, and HiddenAsked that of HiddenDevice.
-	Probed, HiddenAsked bool
+	// Probed says that the user's cursor was asked for.
+	Probed bool
 	// Unaccounted says that a conversation has left the list, and the inbox has not said why.
 	Unaccounted bool
 	// MovedBack says that this connection has moved the read mark back. A receipt may be older than that.

@@ -9,8 +9,8 @@ import (
 // Marks, settings, follows, blocks and leaves have no id, so the cluster would apply a repeat anew. They wait for a
 // sync, which shows whether anything has come since.
 
-// AwaitsSync reports whether they have to wait. A cluster without terms has no versions to show.
-func (l *Link) AwaitsSync() bool { return l.HasTerms() && l.Dialogs && !l.Compared }
+// AwaitsSync reports whether they have to wait.
+func (l *Link) AwaitsSync() bool { return !l.Compared }
 
 // MayHaveApplied reports whether a failure leaves the outcome open. Of those that name a time, only one does.
 func MayHaveApplied(p *pb.Problem) bool {
@@ -19,7 +19,7 @@ func MayHaveApplied(p *pb.Problem) bool {
 
 // DoubtOutcome asks for another sync if such a change may have been applied in spite of a failure. p may be nil.
 func (l *Link) DoubtOutcome(p *pb.Problem) {
-	if MayHaveApplied(p) && l.HasTerms() {
+	if MayHaveApplied(p) {
 		l.Compared = false
 		l.Resync()
 	}
@@ -27,11 +27,9 @@ func (l *Link) DoubtOutcome(p *pb.Problem) {
 
 // Attempt stores what the next request of the kind AckingRead changes. The step has settled its timelines by then.
 func (l *Link) Attempt(t *ledger.Timeline, c record.Changes) {
-	if l.HasTerms() {
-		t.Attempted = c
-		l.attempting = append(l.attempting, t.ID)
-		l.ledger.StoreTimeline(t)
-	}
+	t.Attempted = c
+	l.attempting = append(l.attempting, t.ID)
+	l.ledger.StoreTimeline(t)
 }
 
 // endAttempt follows the answer to that request. p may be nil.

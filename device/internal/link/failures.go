@@ -72,19 +72,11 @@ func (l *Link) FailedFor(t *ledger.Timeline, p *pb.Problem) (final bool) {
 
 // acceptWithheld reports whether a failure is cured by accepting withheld messages, which later requests then do.
 func (l *Link) acceptWithheld(p *pb.Problem) bool {
-	if p.GetTitle() != "WITHHELD" || !l.knowsWithheld || l.acceptsWithheld {
+	if p.GetTitle() != "WITHHELD" || l.acceptsWithheld {
 		return false
 	}
 	l.acceptsWithheld = true
 	return true
-}
-
-// DialogsRetry is how often a device asks whether the cluster has got dialogs.
-const DialogsRetry = time.Minute
-
-// LacksDialogs reports whether the cluster is too old for a request.
-func LacksDialogs(p *pb.Problem) bool {
-	return p.GetTitle() == "UPGRADE_INCOMPLETE" || p.GetStatus() == 501
 }
 
 // ReasonsOf returns the reason of each failed timeline.

@@ -1,4 +1,4 @@
-// Package link keeps the state of a connection: the requests in flight, the pauses, and what the gateway knows.
+// Package link keeps the state of a connection: the requests in flight, and the pauses.
 package link
 
 import (
@@ -62,29 +62,22 @@ type Link struct {
 	// whose joins the inbox has yet to bring, and nil for each such removal.
 	HasState bool
 	Ahead    map[string]*pb.Dialog
-	// Dialogs says that the list comes by sync_dialogs. Listed says that it was asked for, and Changed asks for another
-	// sync.
-	Dialogs, Listed, Changed bool
+	// Listed says that the list was asked for, and Changed asks for another sync.
+	Listed, Changed bool
 	// Compared says that a sync has ended since the outcome of a change was last left open. attempting has the
 	// timelines whose Attempted is in flight.
 	Compared   bool
 	attempting []string
 	// Grants counts the changes of the user's grants.
 	Grants int
-	// Modern says that the cluster and the gateway know previews and participants. Previews bounds those of a count.
-	Modern   bool
+	// Previews bounds those of a count. With 0, a count has none.
 	Previews int
-	// KnowsTags is that of the welcome. If the cluster does not know them yet, it is asked again at TagsAt.
-	KnowsTags bool
-	TagsAt    time.Time
 	// Hashes says that a write was answered with the version of the participants, so their hash may be asked for.
 	Hashes bool
-	// KnowsTerms is that of the welcome. ToldOfTerms says that Account.Terms is of this connection.
-	KnowsTerms, ToldOfTerms bool
 	// BlocksVersion is that of the last sync until the blocks were listed, or nil.
 	BlocksVersion *uint64
-	// knowsWithheld is that of the welcome. acceptsWithheld is set by the first failure that needs it.
-	knowsWithheld, acceptsWithheld bool
+	// acceptsWithheld is set by the first failure that needs it.
+	acceptsWithheld bool
 	// Unfollowed are subscriptions that the device has given up, and the gateway may still have.
 	Unfollowed []string
 	// PausedUntil is when requests go on after a failure.
@@ -101,12 +94,11 @@ const maxPreviews = 64
 func New(l *ledger.Ledger) *Link { return &Link{ledger: l} }
 
 // Connect begins a connection, and forgets the last one.
-func (l *Link) Connect(welcome *pb.Welcome) {
+func (l *Link) Connect() {
 	*l = Link{
 		ledger: l.ledger, shift: l.shift,
 		Up: true, waiting: map[uint64]func(*pb.GatewayFrame){}, Busy: map[string]bool{},
-		Previews: maxPreviews, Dialogs: welcome.GetKnowsDialogs(), KnowsTags: welcome.GetKnowsTags(),
-		knowsWithheld: welcome.GetKnowsWithheld(), KnowsTerms: welcome.GetKnowsTerms(),
+		Previews: maxPreviews,
 	}
 }
 
@@ -138,25 +130,8 @@ func (l *Link) TakeAnswer(f *pb.GatewayFrame) {
 	}
 }
 
-// HasPreviews reports whether previews may be asked for. An older gateway ends a connection in JSON that does.
-func (l *Link) HasPreviews() bool { return l.Modern && l.Previews > 0 }
-
-// HasTags reports whether the requests about tags may be sent now.
-func (l *Link) HasTags() bool {
-	return l.Up && l.KnowsTags && !l.ledger.Now.Before(l.TagsAt)
-}
-
-// HasTerms reports whether the requests and fields about timers, collapsed threads, levels and blocks may be sent.
-func (l *Link) HasTerms() bool { return l.Up && l.KnowsTerms && l.ledger.Account.Terms }
-
 // CatchesUp reports whether the device may do without the entries that it does not need.
-func (l *Link) CatchesUp() bool { return l.V2 && l.HasTerms() }
-
-// AwaitsTerms reports whether the first sync may yet allow them.
-func (l *Link) AwaitsTerms() bool { return l.Dialogs && !l.ToldOfTerms && !l.ledger.Account.Terms }
-
-// MayYetCatchUp reports whether the greeting may still turn CatchesUp true.
-func (l *Link) MayYetCatchUp() bool { return l.V2 && !l.Greeted && l.AwaitsTerms() }
+func (l *Link) CatchesUp() bool { return l.Up && l.V2 }
 
 // MayWrite reports whether no failure holds the user's changes back.
 func (l *Link) MayWrite() bool { return !l.ledger.Now.Before(l.OutboxPausedUntil) }
@@ -183,9 +158,6 @@ func (l *Link) Relist() {
 
 // Resync asks for what has changed in the dialogs.
 func (l *Link) Resync() { l.Changed = true }
-
-// DoubtCursors follows a sign that the list has changed. With dialogs, the gateway says so itself.
-func (l *Link) DoubtCursors() { l.Listed = l.Listed && l.Dialogs }
 
 // SetMissed notes whether a part of the inbox was missed that the list has not made up for.
 func (l *Link) SetMissed(missed bool) {

@@ -18,8 +18,6 @@ func (l *Link) UpdateDialog(t *ledger.Timeline, update *pb.DialogUpdate, answere
 	a, frame := t.Asked(), &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateDialogs{UpdateDialogs: request}}
 	l.Ask(AckingRead, frame, func(f *pb.GatewayFrame) {
 		switch p := f.GetProblem(); {
-		case LacksDialogs(p):
-			l.TagsAt = l.ledger.Now.Add(DialogsRetry)
 		case f.GetUpdateDialogs() == nil && MayPass(p):
 			l.PauseOutbox(p)
 		case a.Current():

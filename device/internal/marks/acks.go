@@ -65,7 +65,7 @@ func (m *Marks) Ack(kind string, timelines []*ledger.Timeline) {
 
 // answered takes the cluster's verdict on a mark, and reports whether the timeline may count it as acknowledged.
 func (m *Marks) answered(kind string, t ledger.Asked, failed map[string]string) bool {
-	if kind != link.AckingStored && m.link.Dialogs && failed[t.ID] == "" {
+	if kind != link.AckingStored && failed[t.ID] == "" {
 		m.marked(t.ID)
 	}
 	if !t.Current() {
@@ -142,7 +142,7 @@ func (m *Marks) ackedRead(t *ledger.Timeline, item *pb.AckItem, rewind bool) {
 	if !rewind && t.CollapsedThreads {
 		t.Threads.Read = max(t.Threads.Read, read)
 	}
-	if rewind && m.link.HasTerms() {
+	if rewind {
 		m.countRewind(t)
 	}
 	if rewind && read <= t.Read {

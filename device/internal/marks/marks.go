@@ -70,10 +70,9 @@ func (m *Marks) MarkMainRead(id string, seq uint64) {
 	}
 }
 
-// HoldsRead reports whether the user's marks wait for a sync. It tells if the cluster has one for the main line, and
-// if another device has moved them back.
+// HoldsRead reports whether the user's marks wait for a sync. It tells if another device has moved them back.
 func (m *Marks) HoldsRead(t *ledger.Timeline) bool {
-	return t.MainOnly && m.link.AwaitsTerms() || t.HasUnsentMarks() && m.link.AwaitsSync()
+	return t.HasUnsentMarks() && m.link.AwaitsSync()
 }
 
 // readMarks returns the marks that the cluster lacks for everything and for the main line, or 0.
@@ -81,7 +80,7 @@ func (m *Marks) readMarks(t *ledger.Timeline) (all, main uint64) {
 	switch {
 	case t.Read <= max(t.ReadAcked, t.UnsentRead):
 		return t.UnsentRead, 0
-	case t.MainOnly && m.link.HasTerms():
+	case t.MainOnly:
 		return t.UnsentRead, t.Read
 	}
 	return t.Read, 0
@@ -135,7 +134,7 @@ func (m *Marks) Clear(id string, hide bool) {
 // ClearsByUpdate reports whether a clear or a hide goes as an update of the dialog, which holds before and after a
 // removal. An ack after one is refused, or without authentication gives the user a new dialog.
 func (m *Marks) ClearsByUpdate(t *ledger.Timeline) bool {
-	return (t.Cleared > 0 || t.Hiding) && (t.Left || t.Role != "" && !t.Rewound && m.link.HasTerms())
+	return (t.Cleared > 0 || t.Hiding) && (t.Left || (t.Role != "" && !t.Rewound))
 }
 
 // SendClear sends that update.
@@ -174,8 +173,8 @@ func endReminder(t *ledger.Timeline) {
 	}
 }
 
-// TakeHidden takes the floor of that reader.
-func (m *Marks) TakeHidden(id string, floor uint64) {
+// takeHidden takes the floor of the hidden reader.
+func (m *Marks) takeHidden(id string, floor uint64) {
 	if t := m.ledger.Timelines[id]; t != nil && floor > t.HiddenAt {
 		m.ledger.Change(id).HiddenAt = floor
 	}
@@ -186,12 +185,11 @@ func (m *Marks) TakeReceipt(f *pb.GatewayFrame) {
 	receipt := f.GetReceipt()
 	switch receipt.GetReader() {
 	case m.ledger.HiddenReader():
-		m.TakeHidden(receipt.GetTimeline(), receipt.GetFloorSeqId())
+		m.takeHidden(receipt.GetTimeline(), receipt.GetFloorSeqId())
 		return
 	case m.ledger.Config.User:
 		t := m.ledger.Change(receipt.GetTimeline())
 		if t == nil {
-			m.link.DoubtCursors() // the user has joined
 			break
 		}
 		// It may be late, or the mark was moved back: the cursor tells.

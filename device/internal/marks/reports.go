@@ -95,7 +95,7 @@ func (m *Marks) Report(timelines []*ledger.Timeline) {
 
 // holdsUp reports whether a count, a setting or a sync waits for the confirmation of a timeline's read mark.
 func (m *Marks) holdsUp(t *ledger.Timeline) bool {
-	changesDialog := m.link.Dialogs && m.ledger.MayHaveDialog(t.ID) && (!t.Dialog.Exists || t.Dialog.MarkedUnread)
+	changesDialog := m.ledger.MayHaveDialog(t.ID) && (!t.Dialog.Exists || t.Dialog.MarkedUnread)
 	passesReplies := t.UnsentRead > 0 && t.Threads.Unread > 0
 	return m.ReportsRead(t) && (t.Stale || !t.Unsent.IsZero() || changesDialog || passesReplies)
 }

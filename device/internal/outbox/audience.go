@@ -59,9 +59,9 @@ func (o *Outbox) wrote(t *ledger.Timeline, f *pb.GatewayFrame) {
 
 // NeedsAudience reports whether the participants are to be listed. An answer that is yet to come may spare that.
 func (o *Outbox) NeedsAudience(t *ledger.Timeline) bool {
-	return hasAudience(t) && o.link.Modern && t.Audience.Outdated && !t.Audience.TooMany && o.writing[t] == 0 ||
+	return hasAudience(t) && t.Audience.Outdated && !t.Audience.TooMany && o.writing[t] == 0 ||
 		slices.ContainsFunc(o.ops, func(op *record.Operation) bool {
-			return op.Timeline == t.ID && awaitsAudience(op) && o.link.Modern
+			return op.Timeline == t.ID && awaitsAudience(op)
 		})
 }
 

@@ -176,9 +176,6 @@ func (o *Outbox) Discard(op *record.Operation) {
 // gaveUp is the Reason of an operation that has used up Config.MaxAttempts or MaxAge.
 const gaveUp = "GAVE_UP"
 
-// Unsupported is the Reason of a Leave, a reaction or a timer where nothing shows that the cluster knows it.
-const Unsupported = "UNSUPPORTED"
-
 // Operation returns the operation with an id, or nil.
 func (o *Outbox) Operation(timeline, id string) *record.Operation {
 	for _, op := range o.ops {

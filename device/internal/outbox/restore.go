@@ -52,7 +52,7 @@ func (o *Outbox) LostOperations(t *ledger.Timeline, equal, first uint64) []recor
 		if op.Timeline != t.ID || op.Adrift {
 			continue
 		}
-		o.nameTarget(t, op) // an older version may have queued it
+		o.nameTarget(t, op) // a stored operation may lack TargetID
 		if revises(op) && op.State != record.Sending && op.State != record.Sent {
 			l.adapt(op)
 		}

@@ -82,11 +82,7 @@ func (o *Outbox) sendReady(ready func(*ledger.Timeline, *record.Operation) bool)
 		case !waits(op) || blocked[t.ID]:
 		case !o.mayFollow(op, f.last[t.ID]) || !ready(t, op):
 			blocked[t.ID] = true
-		case op.Kind == record.Leave && !o.link.Modern, // an older gateway would end each connection in JSON
-			!o.link.KnowsTerms && op.Kind == record.Append && isTimed(op),
-			!o.link.KnowsTags && record.OperationTags(op).IsReaction(): // an older cluster would never count it
-			o.end(op, Unsupported)
-		case awaitsAudience(op) && (t.Left || t.Refused || !o.link.Modern): // nobody would list the participants
+		case awaitsAudience(op) && (t.Left || t.Refused): // nobody would list the participants
 			o.end(op, ParticipantsChanged)
 		case awaitsAudience(op), op.Adrift && o.awaitsTarget(op), o.awaitsParticipation(op):
 			blocked[t.ID] = true
@@ -140,7 +136,7 @@ func (o *Outbox) requestOf(op *record.Operation) *pb.DeviceFrame {
 			Timeline: op.Timeline, MessageId: op.ID, Sender: o.senderOf(op), Type: op.Type, Payload: op.Payload,
 			Attributes: op.Attributes, ClientTime: parseTime(op.ClientTime), FanOut: &pb.FanOut{Recipients: true},
 		}
-		o.addTimer(request, op)
+		addTimer(request, op)
 		return &pb.DeviceFrame{Request: &pb.DeviceFrame_Append{Append: request}}
 	}
 	request := &pb.ReviseRequest{
@@ -181,8 +177,7 @@ func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
 		op.Attempts--
 		o.link.Recover(p)
 		o.requeue(op)
-	// An upgrade takes too long.
-	case link.MayPass(p) && (!link.LacksDialogs(p) || record.OperationTags(op).None() && !isTimed(op)):
+	case link.MayPass(p):
 		op.Maybe = op.Maybe || p == nil || link.MayHaveApplied(p)
 		if op.Kind == record.Leave {
 			o.link.DoubtOutcome(p)

@@ -42,11 +42,10 @@ func giveTimer(t *ledger.Timeline, op *record.Operation) {
 }
 
 // addTimer puts the terms of an operation into its request.
-func (o *Outbox) addTimer(request *pb.AppendRequest, op *record.Operation) {
-	switch {
-	case op.ExpiresAt != "":
+func addTimer(request *pb.AppendRequest, op *record.Operation) {
+	if op.ExpiresAt != "" {
 		request.ExpiresAt = parseTime(op.ExpiresAt)
-	case isTimed(op) || o.link.HasTerms():
+	} else {
 		request.TimerSeconds = op.TimerSeconds
 	}
 }

@@ -18,7 +18,7 @@ type Config struct {
 	Migrations []Migration
 	// MaxBehind, if not 0, is the most messages that the inbox or a followed conversation catches up with. The
 	// conversations in the background share that many. Beyond it the device goes on at the end and tells Skipped:
-	// windows fetch what they show, and consumers miss what is skipped. With an older gateway or cluster every entry
+	// windows fetch what they show, and consumers miss what is skipped. In version 1 of the protocol every entry
 	// counts, and a skip drops what is stored of the conversation.
 	MaxBehind uint64
 	// OverwritingEdits sends edits without a condition. Otherwise each gets the ExpectedRevision of the message as the

@@ -79,10 +79,10 @@ type Account struct {
 	Token       string   `json:"token,omitempty"`
 	Forgotten   []string `json:"forgotten,omitempty"`
 	InboxMillis int64    `json:"inbox_millis,omitempty"`
-	// Mentions says that the last gateway knew tags. OffsetMillis is the cluster's clock minus the device's.
+	// Mentions says that the stored list counts mentions. OffsetMillis is the cluster's clock minus the device's.
 	Mentions     bool  `json:"mentions,omitempty"`
 	OffsetMillis int64 `json:"offset_millis,omitempty"`
-	// Terms says that the gateway and the cluster of the last sync knew timers, collapsed threads, levels and blocks.
+	// Terms says that the store has the format with timers, collapsed threads, levels and blocks.
 	Terms bool `json:"terms,omitempty"`
 	// InboxReached is a SeqId of the inbox that the device's cursor may have although the stream stands before it.
 	InboxReached uint64 `json:"inbox_reached,omitempty"`

@@ -45,7 +45,7 @@ type Timeline struct {
 	Hidden bool `json:"hidden,omitempty"`
 	// Direct marks a conversation of two users, where a block refuses messages.
 	Direct bool `json:"direct,omitempty"`
-	// TimerSeconds is the timer of new messages, or 0 if they last. It is nil until a cluster with timers has told it.
+	// TimerSeconds is the timer of new messages, or 0 if they last. It is nil until the cluster has told it.
 	TimerSeconds *uint32 `json:"timer_seconds,omitempty"`
 	// CollapsedThreads says that replies count only in the threads that the user follows, and are no preview.
 	CollapsedThreads bool `json:"collapsed_threads,omitempty"`
@@ -169,7 +169,7 @@ type Timeline struct {
 	BlankMillis int64        `json:"blank_millis,omitempty"`
 	// Unsummed are stored messages that may have replies although no summary says so. An expired one then stays.
 	Unsummed Intervals `json:"unsummed,omitempty"`
-	// Termless is the SeqId up to which an older device or gateway may have left out the expiries of messages.
+	// Termless is the SeqId up to which messages were stored without Account.Terms, and may lack their expiries.
 	Termless uint64 `json:"termless,omitempty"`
 
 	// Threads is what the cluster has counted in collapsed threads.
@@ -194,8 +194,7 @@ type Audience struct {
 	// appends report the same one, the participants need not be listed again.
 	Exists  bool   `json:"exists,omitempty"`
 	Version uint64 `json:"version,omitempty"`
-	// Participants is the version of the conversation that Hash is of, or 0. It does the same for all writes, but older
-	// nodes and gateways do not report it.
+	// Participants is the version of the conversation that Hash is of, or 0. It does the same for all writes.
 	Participants uint64 `json:"participants,omitempty"`
 }
 

@@ -201,7 +201,6 @@ func restoreFloor(t *ledger.Timeline, equal, first uint64) {
 	} else {
 		t.ClearedTo = 0
 	}
-	t.HiddenAsked = false
 	if !t.Hiding {
 		t.HiddenAt = 0
 	}

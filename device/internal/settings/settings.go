@@ -121,7 +121,7 @@ func (s *Settings) Settle(t *ledger.Timeline) {
 	t.Pinned, t.MarkedUnread, t.DialogAttributes, t.Direct = d.Pinned, d.MarkedUnread, d.Attributes, d.Direct
 	t.Listed = t.Listed || s.ledger.IsSynced(t) && !t.Left
 	hiddenAt := max(t.HiddenAt, d.HiddenBefore)
-	// An older cluster does not remember whether a trim has taken a message away.
+	// A store without terms does not say whether a trim has taken a message away.
 	lasts := hiddenAt > t.Revived && (hiddenAt >= t.First() || s.ledger.Account.Terms)
 	t.Hidden = lasts && t.Newest.GetSeqId() <= t.HiddenTo && t.Unread == 0
 }
@@ -148,8 +148,7 @@ func RequestOf(u record.DialogUpdate, id string) *pb.DialogUpdate {
 
 // MayUpdate holds settings back behind what the user did earlier and would undo them: a mark ends a reminder.
 func (s *Settings) MayUpdate(t *ledger.Timeline) bool {
-	return s.link.Dialogs && !t.Unsettable && !t.HasUnsentMarks() && s.outbox.QueuedMute(t).IsZero() &&
-		(t.Unsent.NotificationLevel == 0 || !s.link.AwaitsTerms()) && !s.link.AwaitsSync()
+	return !t.Unsettable && !t.HasUnsentMarks() && s.outbox.QueuedMute(t).IsZero() && !s.link.AwaitsSync()
 }
 
 // Send sends the unsent settings of some timelines.
@@ -157,34 +156,28 @@ func (s *Settings) Send(timelines []*ledger.Timeline) {
 	request := &pb.UpdateDialogsRequest{User: s.ledger.Config.User, PartialSuccess: true}
 	all := ledger.AskedOf(timelines[:min(len(timelines), tidemark.MaxDialogUpdates)])
 	var sent []record.DialogUpdate
-	terms := s.link.HasTerms()
 	for _, t := range all {
 		u := t.Unsent
 		sent = append(sent, u)
 		s.link.Attempt(t.Timeline, record.Changes{Settings: u})
-		if !terms { // a plain mute is the nearest that this cluster has
-			u.NotificationLevel = 0
-		}
 		request.Updates = append(request.Updates, RequestOf(u, t.ID))
 	}
 	frame := &pb.DeviceFrame{Request: &pb.DeviceFrame_UpdateDialogs{UpdateDialogs: request}}
 	s.link.Ask(link.AckingRead, frame, func(f *pb.GatewayFrame) {
 		switch p := f.GetProblem(); {
-		case link.LacksDialogs(p):
-			s.dialogs.FallBack()
 		case f.GetUpdateDialogs() == nil && link.MayPass(p):
 			s.link.PauseOutbox(p)
 		default:
 			failed := link.ReasonsOf(f.GetUpdateDialogs().GetFailed())
 			for i, t := range all {
-				s.updated(t, sent[i], terms, cmp.Or(p.GetTitle(), failed[t.ID]))
+				s.updated(t, sent[i], cmp.Or(p.GetTitle(), failed[t.ID]))
 			}
 		}
 	})
 }
 
 // updated takes the answer to an update. reason is empty if the cluster has applied it.
-func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, withLevel bool, reason string) {
+func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, reason string) {
 	if s.ledger.Change(t.ID) != t.Timeline || reason != "" && !t.Current() {
 		return
 	}
@@ -196,10 +189,6 @@ func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, withLevel b
 		before := t.Dialog
 		t.Dialog = record.Updated(t.Dialog, sent)
 		s.countOwn(t.Timeline, before)
-		if sent.NotificationLevel != 0 && !withLevel {
-			t.Dialog.NotificationLevel = 0
-			s.ledger.Emit(record.Event{Kind: record.Refused, Timeline: t.ID, Reason: outbox.Unsupported})
-		}
 		if sent.MutedUntilMillis > 0 { // the time may have passed by the cluster's clock
 			s.link.Resync()
 			if sent.MutedUntilMillis <= s.ledger.Now.UnixMilli() { // no sync would tell that nothing has changed
@@ -220,7 +209,7 @@ func (s *Settings) updated(t ledger.Asked, sent record.DialogUpdate, withLevel b
 // tell. One too many would hide a later change of another device.
 func (s *Settings) countOwn(t *ledger.Timeline, before record.Dialog) {
 	switch {
-	case !s.link.HasTerms() || record.SameSettings(before, t.Dialog):
+	case record.SameSettings(before, t.Dialog):
 	case before.MarkedUnread || before.MutedUntilMillis > 0 || t.Dialog.MutedUntilMillis > 0:
 		s.link.Resync()
 	default:

@@ -154,7 +154,7 @@ func (s *Space) spare(t *ledger.Timeline) record.Intervals {
 	for _, w := range s.shown {
 		switch {
 		case w.timeline != t.ID:
-		case w.view.Tag != "" && s.link.HasTags() && !s.ledger.IsFeed(t.ID):
+		case w.view.Tag != "" && s.link.Up && !s.ledger.IsFeed(t.ID):
 			spare = record.Difference(spare, w.messages)
 		default:
 			spare = spare.Without(w.read)
@@ -213,6 +213,9 @@ func (s *Space) keepBudget() {
 			s.ledger.Change(id).Bytes = s.BytesOf(t)
 			s.ledger.WakeAt(s.ledger.Now)
 			return
+		}
+		if touch := s.ledger.TouchOf(id); touch.Timeline != nil && !ledger.IsWeighed(&touch.Before) {
+			s.ledger.WakeAt(s.ledger.Now) // only a step that does not change it can weigh it
 		}
 		total += t.Bytes
 	}

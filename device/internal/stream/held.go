@@ -10,16 +10,15 @@ import (
 // A message is held until its dialog has come on this connection, so that no older mark or setting judges it. The
 // inbox stops at such a message: it stores no content, and after a removal no pull would bring the message again.
 
-// awaitsDialog reports whether the state of a timeline may be older than the connection. Without dialogs the device
-// has to ask for the cursor, and waits only where it can do that.
+// awaitsDialog reports whether the state of a timeline may be older than the connection.
 func (s *Stream) awaitsDialog(id string) bool {
 	switch t := s.ledger.Timelines[id]; {
 	case s.link.HasState || !s.ledger.MayHaveDialog(id) || plantedStateLate():
 		return false
 	case t == nil || t.Left || t.Refused || t.JoinedMillis != 0:
-		return s.link.Dialogs
+		return true
 	default:
-		return !t.Probed || plantedWaitsForList() && s.link.Dialogs
+		return !t.Probed || plantedWaitsForList()
 	}
 }
 
@@ -31,12 +30,8 @@ func (s *Stream) hold(t *ledger.Timeline, m *pb.Message) bool {
 	} else if s.ledger.IsParticipation(m) {
 		id = m.GetAttributes()["timeline"]
 	}
-	unknown := s.ledger.AwaitsSource(m)
-	if !unknown && (id == "" || !s.awaitsDialog(id)) {
+	if !s.ledger.AwaitsSource(m) && (id == "" || !s.awaitsDialog(id)) {
 		return false
-	}
-	if !unknown && !s.link.Dialogs && !s.ledger.Timelines[id].Stale {
-		s.ledger.Change(id).Stale = true
 	}
 	if !slices.Contains(s.held, t) {
 		s.held = append(s.held, t)
@@ -64,6 +59,5 @@ func (s *Stream) Release() {
 
 // Holds reports whether a timeline is not pulled yet, because its entries would have to wait.
 func (s *Stream) Holds(t *ledger.Timeline) bool {
-	return slices.Contains(s.held, t) || s.awaitsDialog(t.ID) ||
-		t.ID == s.ledger.Inbox() && s.link.Dialogs && !s.link.HasState
+	return slices.Contains(s.held, t) || s.awaitsDialog(t.ID) || (t.ID == s.ledger.Inbox() && !s.link.HasState)
 }

@@ -40,9 +40,7 @@ func (s *Stream) takeParticipation(m *pb.Message) {
 			t.LeftAt = m.GetSeqId()
 			takeLacks(t, said)
 			s.takeCleared(t, said)
-			if said["lifetime"] != "" || s.ledger.Account.Terms { // an older cluster never tells it
-				takeLifetime(t, said["lifetime"])
-			}
+			takeLifetime(t, said["lifetime"])
 		}
 	case tidemark.EventCleared:
 		if t != nil {
@@ -132,9 +130,6 @@ func (s *Stream) Readmit(t *ledger.Timeline) {
 		t.Returned = true
 		t.Audience.Exists = true // the role comes later
 	}
-	if t.Left && !t.Hiding && !s.link.Dialogs { // the hidden reader tells
-		t.HiddenAt, t.Revived = 0, 0
-	}
 	if t.Dropped { // the cursor tells the floor
 		t.Floor = 1
 		t.Dropped = false
@@ -167,9 +162,6 @@ func (s *Stream) depart(t *ledger.Timeline, mayBeBack bool) {
 	t.LeftAt = 0
 	t.Listed = false
 	t.Role = ""
-	if !s.link.HasTerms() && !s.link.AwaitsTerms() { // an older cluster forgets them with the participant
-		t.Cleared, t.Hiding, t.ClearedTo = 0, false, 0
-	}
 	if !mayBeBack || !t.Dialog.Exists { // otherwise they are those of a later join, and no sync would repeat them
 		t.Threads = record.CountedThreads{Read: t.Threads.Read}
 	}

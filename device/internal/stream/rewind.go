@@ -27,9 +27,8 @@ func (s *Stream) TakeHistory(h *pb.History) {
 		}
 		s.outbox.DoubtAudiences()
 		s.outbox.ResendSent()
-		if s.ledger.Account.Restored = len(s.ledger.Account.Quit) > 0; s.ledger.Account.Restored || s.link.Dialogs {
-			s.link.Relist()
-		}
+		s.ledger.Account.Restored = len(s.ledger.Account.Quit) > 0
+		s.link.Relist()
 	}
 	s.ledger.Account.History = history
 	s.ledger.StoreAccount()

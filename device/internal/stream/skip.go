@@ -17,7 +17,7 @@ func (s *Stream) MaySkip(t *ledger.Timeline) bool {
 
 // SkipBlindly has a timeline that is far behind go on at its end, unless the cluster can tell what that would miss.
 func (s *Stream) SkipBlindly(t *ledger.Timeline) {
-	if t.Left || !s.link.Up || s.link.CatchesUp() || s.link.MayYetCatchUp() || !s.IsFarBehind(t, t.Announced) {
+	if t.Left || !s.link.Up || s.link.CatchesUp() || !s.IsFarBehind(t, t.Announced) {
 		return
 	}
 	s.ledger.Emit(record.Event{Kind: record.Skipped, Timeline: t.ID, From: t.Complete + 1, To: t.Announced})

@@ -126,9 +126,6 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 	}
 	s.cross(t, m.GetSeqId()-1, previous)
 	t.Complete, t.Digest = m.GetSeqId(), m.GetDigest()
-	if !s.link.KnowsTerms && t.TimerSeconds != nil {
-		t.Termless = t.Complete
-	}
 	s.noteProgress(t, m)
 	s.ledger.Put(t, m.Message)
 	if s.ledger.IsWithheld(m.Message) {
@@ -143,7 +140,6 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 		return
 	}
 	s.outbox.RecallAgain(t, m.Message)
-	s.TakeMutes(m.Message)
 	source := s.ledger.Timelines[m.GetSource().GetTimeline()]
 	if source != nil && source.Listed && !source.Subscribed {
 		s.link.Resync() // it has a count, but does not get its messages out of the inbox
@@ -277,8 +273,8 @@ func (s *Stream) revise(t *ledger.Timeline, entry *pb.Message) {
 	}
 }
 
-// withTerms returns a message with some content, and with the terms that a revision entry has for it. A store of an
-// older version lacks them.
+// withTerms returns a message with some content, and with the terms that a revision entry has for it. The messages up
+// to Timeline.Termless lack them.
 func withTerms(old, content, entry *pb.Message) *pb.Message {
 	m := record.WithContent(old, content)
 	m.ExpiresAt = cmp.Or(entry.GetExpiresAt(), old.GetExpiresAt())
@@ -333,20 +329,5 @@ func (s *Stream) Fill(t *ledger.Timeline, messages []*pb.Message, previous []byt
 	}
 	for _, i := range filled {
 		s.ledger.Emit(record.Event{Kind: record.Loaded, Timeline: t.ID, From: i.First, To: i.Last})
-	}
-}
-
-// TakeMutes takes the newest setting among some messages for each conversation.
-func (s *Stream) TakeMutes(messages ...*pb.Message) {
-	newest := map[*ledger.Timeline]record.DialogUpdate{}
-	for _, m := range messages {
-		if t := s.ledger.MutedBy(m.GetTimeline(), m.GetType()); t != nil && !s.link.Dialogs {
-			newest[t] = record.MuteOf(m.GetPayload())
-		}
-	}
-	for t, u := range newest {
-		if *u.Muted != t.Dialog.Muted { // a setting does not say when its mute ends
-			s.ledger.Change(t.ID).Dialog = record.Updated(t.Dialog, u)
-		}
 	}
 }

@@ -15,9 +15,9 @@ import (
 // A view fetches only the messages that it shows. They are stored as any others, and the SeqIds between them are noted
 // as gaps. A SeqId that is neither stored nor in a gap has to be fetched.
 
-// PullPages has whole intervals pulled where nobody can select from them.
+// PullPages has whole intervals of a feed pulled, because the cluster does not select from those.
 func (vs *Views) PullPages(t *ledger.Timeline) {
-	if vs.link.HasTags() && !vs.ledger.IsFeed(t.ID) {
+	if !vs.ledger.IsFeed(t.ID) {
 		return
 	}
 	for _, p := range t.Pages {
@@ -66,8 +66,6 @@ func (vs *Views) askSelected(t *ledger.Timeline, request *pb.DeviceFrame, take f
 		last := max(f.GetRead().GetTimeline().GetLastSeqId(), f.GetCountTags().GetLastSeqId())
 		switch p := f.GetProblem(); {
 		case !a.Current() || vs.ledger.Change(t.ID).Frozen():
-		case link.LacksDialogs(p):
-			vs.link.TagsAt = vs.ledger.Now.Add(link.DialogsRetry)
 		case p.GetTitle() == "TIMELINE_NOT_FOUND" || p == nil && last < complete:
 			t.Doubt = record.Suspected
 		case p == nil || request.GetRead() != nil && isOfArchive(p):
@@ -82,7 +80,7 @@ func (vs *Views) askPage(t *ledger.Timeline, p ledger.PageWish) {
 	request := &pb.ReadRequest{
 		Timeline: t.ID, Reader: vs.ledger.Config.User, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: p.Last + 1},
 		Limit: uint32(min(p.Last+1-p.First, link.PullMessages)), WithSummaries: true, WithPreviousDigests: true,
-		WithoutReactions: p.Tag == "", WithoutReplies: p.WithoutReplies, WithoutExpired: vs.link.HasTerms(),
+		WithoutReactions: p.Tag == "", WithoutReplies: p.WithoutReplies, WithoutExpired: true,
 	}
 	if p.Tag != "" {
 		request.Tags = []string{p.Tag}

@@ -41,11 +41,9 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 		Timeline: record.TimelineForApp(t.Timeline),
 		Loading:  len(pages) > 0 || awaitsAnchor, Older: older.more, Newer: newer.more,
 	}
-	if vs.link.HasTags() { // otherwise pageSize needs their number
-		t.Void = record.Union(t.Void, record.Union(older.Reactions, newer.Reactions))
-	}
+	t.Void = record.Union(t.Void, record.Union(older.Reactions, newer.Reactions))
 	unsure := takeVoid(t, record.Union(older.Void, newer.Void))
-	if unsure > 0 && len(pages) == 0 && vs.canSelect(t) && vs.link.HasTerms() {
+	if unsure > 0 && len(pages) == 0 && vs.canSelect(t) {
 		first := max(floor, record.Minus(unsure, maxPassed))
 		pages = []ledger.PageWish{{Filter: f, Interval: record.Span(first, unsure)}}
 	}
@@ -71,7 +69,7 @@ const maxAwaited = 100
 // endOf returns the last SeqId that a view can show. The stream still brings each entry once and in order.
 func (vs *Views) endOf(t *ledger.Timeline, v record.View) uint64 {
 	switch {
-	case v.Around != 0 || v.Tag != "" || vs.link.Up && !vs.link.HasTags():
+	case v.Around != 0 || v.Tag != "":
 		return t.Complete
 	case vs.canSelect(t) && t.Allowance == nil && t.Announced > t.Complete+maxAwaited:
 		return t.Announced
@@ -103,7 +101,7 @@ func (vs *Views) olderSide(t *ledger.Timeline, f ledger.Filter, within record.In
 	s := side{Finding: vs.index.ReadBack(t, f, within, uint64(max(0, count)), vs.patience(t, f))}
 	first := s.Next + 1
 	if s.Lacks > 0 && first > within.First && !t.Left {
-		first -= min(vs.pageSize(s.Finding), first-within.First)
+		first -= min(pageSize(s.Finding), first-within.First)
 		s.pages = []ledger.PageWish{{Filter: f, Interval: record.Span(first, s.Next)}}
 	}
 	s.more = first > within.First && (!t.Left || t.Intervals.Has(first-1))
@@ -114,7 +112,7 @@ func (vs *Views) newerSide(t *ledger.Timeline, f ledger.Filter, within record.In
 	s := side{Finding: vs.index.ReadForward(t, f, within, uint64(max(0, count)), vs.patience(t, f))}
 	s.more = s.Next <= within.Last && (!t.Left || t.Intervals.Has(s.Next))
 	if s.Lacks > 0 && s.more && !t.Left {
-		last := s.Next + min(vs.pageSize(s.Finding)-1, within.Last-s.Next)
+		last := s.Next + min(pageSize(s.Finding)-1, within.Last-s.Next)
 		s.pages = []ledger.PageWish{{Filter: f, Interval: record.Span(s.Next, last), Forward: true}}
 	}
 	return s
@@ -122,7 +120,7 @@ func (vs *Views) newerSide(t *ledger.Timeline, f ledger.Filter, within record.In
 
 // canSelect reports whether the cluster answers with pages that leave entries out.
 func (vs *Views) canSelect(t *ledger.Timeline) bool {
-	return vs.link.HasTags() && !t.Left && !t.Refused && !vs.ledger.IsFeed(t.ID)
+	return vs.link.Up && !t.Left && !t.Refused && !vs.ledger.IsFeed(t.ID)
 }
 
 func (vs *Views) patience(t *ledger.Timeline, f ledger.Filter) uint64 {
@@ -133,12 +131,7 @@ func (vs *Views) patience(t *ledger.Timeline, f ledger.Filter) uint64 {
 }
 
 // pageSize grows with the entries that did not count, so a long run of them takes few pages.
-func (vs *Views) pageSize(found index.Finding) uint64 {
-	if vs.link.HasTags() { // the cluster leaves out most of what was passed
-		return max(found.Lacks, found.Uncounted)
-	}
-	return max(found.Lacks, found.Passed)
-}
+func pageSize(found index.Finding) uint64 { return max(found.Lacks, found.Uncounted) }
 
 // takeVoid remembers the entries that a window has passed over. It returns the last of them that may have replies
 // after all, or 0. A page then tells.

@@ -2,7 +2,6 @@ import { Blocks } from "./parts/blocks/blocks.js";
 import { Copies } from "./parts/copies/copies.js";
 import { Cursors } from "./parts/dialogs/cursors.js";
 import { Dialogs } from "./parts/dialogs/dialogs.js";
-import { Fallback } from "./parts/dialogs/fallback.js";
 import { Expiry } from "./parts/expiry/expiry.js";
 import { Timers } from "./parts/expiry/timers.js";
 import { Allowances } from "./parts/fetch/allowances.js";
@@ -63,15 +62,14 @@ export function assemble(ledger: Ledger) {
   const tagMarks = new TagMarks(ledger, index, link);
   const threads = new Threads(ledger, index, link, outbox);
   const cursors = new Cursors(ledger, link, outbox, restore, resets, stream, marks);
-  const fallback = new Fallback(ledger, link, resets, stream, marks, cursors);
-  const dialogs = new Dialogs(ledger, link, blocks, outbox, resets, cursors, fallback);
+  const dialogs = new Dialogs(ledger, link, blocks, outbox, resets, cursors);
   const settings = new Settings(ledger, link, outbox, dialogs);
   const pages = new Pages(ledger, index, link, outbox, stream);
   const views = new Views(ledger, index, link, blocks, outbox);
   const space = new Space(ledger, link);
   return {
     ledger, link, outbox, audiences, sender, expiry, holes, resets, stream, subscriptions, pulls, repair, marks,
-    reports, tagMarks, cursors, fallback, dialogs, settings, pages, views, blocks, threads, copies, space,
+    reports, tagMarks, cursors, dialogs, settings, pages, views, blocks, threads, copies, space,
     catchUps, channels, allowances,
   };
 }

@@ -18,7 +18,7 @@ export interface Config {
   /**
    * The most messages that the inbox or a followed conversation catches up with. The conversations in the background
    * share that many. Beyond it the device goes on at the end and tells "skipped": windows fetch what they show, and
-   * consumers miss what is skipped. With an older gateway or cluster every entry counts, and a skip drops what is
+   * consumers miss what is skipped. In version 1 of the protocol every entry counts, and a skip drops what is
    * stored of the conversation.
    */
   maxBehind?: number;

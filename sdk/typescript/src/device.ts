@@ -5,7 +5,6 @@ import { unlessRefused, type DeviceError } from "./errors.js";
 import type { Interval } from "./intervals.js";
 import { LifeCycle } from "./lifecycle.js";
 import { Throttle } from "./live/typing.js";
-import { isPendingIn, matches } from "./message.js";
 import type { Content, Options, Submission, SyncOptions } from "./options.js";
 import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
@@ -20,7 +19,7 @@ import {
   type Usage, type View, type Window,
 } from "./timeline.js";
 import { check, checkSeq, checkSignal, checkTags, checkText, checkTimeline } from "./validate.js";
-import { totalsOf, type Totals } from "./views.js";
+import type { Totals } from "./views.js";
 import type { DeviceFrame, GatewayFrame, Message, SearchRequest, SearchResponse } from "./wire.js";
 
 /**
@@ -88,7 +87,7 @@ export class Device {
   async #react(verb: string, timeline: string, seq: number, key: string): Promise<string> {
     checkSeq("seq", seq);
     checkText("key", key, 64);
-    // By the type, apps that know no tags leave reactions out, as the chat of earlier releases does.
+    // By the type, apps that ignore tags leave reactions out.
     return this.send(timeline, { type: "reaction", tags: [`${verb}/${seq}/${key}`] });
   }
 
@@ -113,14 +112,12 @@ export class Device {
     const id = given.id || randomId();
     const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
     const replace = given.replace || (given.kind === "edit" && given.merge === false);
-    const merge = given.merge || (given.kind === "edit" && !replace); // an older tab merges only on request
+    const merge = given.merge || (given.kind === "edit" && !replace); // a tab of 0.6 merges only on request
     const payload = merge && (given.payload ?? null) === null ? undefined : toBase64(given.payload ?? "");
     const attributes = attributesOf(given);
     if (given.kind === "append" && !(silentAttribute in attributes)) this.#typing.reset(given.timeline);
-    const plain = typeof given.timerSeconds === "number" ? "submitTimed" : "submit";
-    const command = merge ? "submitMerging" : plain;
     const clientTime = given.clientTime || now;
-    await this.#engine.run(command, { ...given, id, payload, attributes, merge, replace, clientTime });
+    await this.#engine.run("submit", { ...given, id, payload, attributes, merge, replace, clientTime });
     return id;
   }
 
@@ -385,15 +382,12 @@ export class Device {
 
   /** Observes the blocked users in byte order, with what the cluster has yet to learn. */
   blocks(observer: (users: string[]) => void): Unsubscribe {
-    // A tab of an older version that holds the store answers with the list of conversations.
-    return this.#engine.observe({ of: "blocks" }, (all) => observer(all.filter((user) => typeof user === "string")));
+    return this.#engine.observe({ of: "blocks" }, observer);
   }
 
   /** Observes the sums over the user's dialogs, with what the cluster has yet to learn. It costs no request. */
   totals(observer: (totals: Totals) => void): Unsubscribe {
-    // A tab of an older version that holds the store answers with the list.
-    const take = (result: Timeline[] | Totals) => observer(Array.isArray(result) ? totalsOf(result) : result);
-    return this.#engine.observe({ of: "timelines", totals: true }, take);
+    return this.#engine.observe({ of: "timelines", totals: true }, (totals) => observer(totals as unknown as Totals));
   }
 
   /**
@@ -410,12 +404,7 @@ export class Device {
   view(timeline: string, view: View, observer: (window: Window) => void): Unsubscribe {
     checkView(view);
     const query = { ...view, of: "window", timeline, last: view.last ?? 0 } as const;
-    // A tab of an older version that holds the store answers with all messages, and without summaries.
-    const filtered = (w: Window) => ({
-      ...w, messages: w.messages.filter((m) => matches(query, m)),
-      pending: w.pending.filter((op) => isPendingIn(query, op)),
-    });
-    return this.#engine.observe(query, (w) => observer(w.summaries ? w : filtered(w)));
+    return this.#engine.observe(query, observer);
   }
 
   /**

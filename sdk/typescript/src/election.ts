@@ -11,7 +11,7 @@ export function abortOf(signal: AbortSignal): Promise<unknown> {
  * - The name itself elects the holder.
  * - A holder has the lock of its term until it has closed the store. The next holder fences all such terms out.
  * - The tabs whose stores heed fences share one. The first lock may be taken from those tabs only: a tab with a store
- *   of the app's own, or with an older version of this package, would go on writing when it wakes.
+ *   of the app's own would go on writing when it wakes.
  */
 export class Election {
   /** Covers one wait for the lock with the term that follows, or one sleep. */

@@ -69,10 +69,9 @@ export type Handler = (entry: Message) => void | Promise<void>;
 
 /** Commands are the calls of a Device that can be passed to another tab. */
 export interface Commands {
-  submit(draft: TimedDraft): void;
-  /** Is submit under a name that a tab of an older version does not answer. That would drop the draft's timer. */
+  submit(draft: TimedDraft | MergingDraft): void;
+  /** These two are submit, under the names that tabs of release 0.6 use for a timer and for an edit that merges. */
   submitTimed(draft: TimedDraft): void;
-  /** Is the same for an edit that merges. Such a tab would drop all that the edit does not name. */
   submitMerging(draft: MergingDraft): void;
   retry(timeline: string, id: string): void;
   discard(timeline: string, id: string): void;
@@ -92,7 +91,6 @@ export interface Commands {
   updateDialog(timeline: string, update: DialogUpdate): void;
   forget(timeline: string): void;
   watch(presence: string[], receipts: string[], tab?: string): void;
-  /** A tab of an older version ignores `unanswered`, and waits for the answer. */
   call(request: DeviceFrame, unanswered?: boolean): GatewayFrame;
   setOnline(online: boolean): void;
   search(request: SearchRequest): SearchResponse;

@@ -1,5 +1,4 @@
-import { AddressFeed } from "./addressfeed.js";
-import { authorization, inTime, stopStreams, type Feed, type Line } from "./feed.js";
+import { authorization, inTime, stopStreams, type Line } from "./feed.js";
 import { FrameFeed } from "./framefeed.js";
 import { Patience } from "./liveness.js";
 import { post } from "./post.js";
@@ -23,11 +22,8 @@ export function events(gateways: string | readonly string[]): Dialer {
   });
 }
 
-const heartbeatMillis = 25_000;
 /** A stream is opened again after so long without even a comment, or after three heartbeats if that is longer. */
 const maxSilence = 90_000;
-/** A call that takes longer is taken to wait for a connection of the browser. */
-const starvedTime = 5000;
 
 /** EventConn plays the gateway's side of a WebSocket with version 1. */
 class EventConn implements Conn {
@@ -36,7 +32,7 @@ class EventConn implements Conn {
   readonly clockStep = 1000;
   readonly #closed = new AbortController();
   readonly #line: Line;
-  #feed?: Feed;
+  readonly #feed: FrameFeed;
   #queue = Promise.resolve();
   #reopenDue = false;
   #maxSilence = maxSilence;
@@ -48,6 +44,7 @@ class EventConn implements Conn {
       fail: (error) => listener.closed(error),
       reopenSoon: () => this.#reopenSoon(),
     };
+    this.#feed = new FrameFeed(this.#line);
   }
 
   send(request: DeviceFrame): void {
@@ -76,51 +73,33 @@ class EventConn implements Conn {
     this.#reopenDue = true;
     this.#inTurn(() => {
       this.#reopenDue = false;
-      return this.#feed!.reopen();
+      return this.#feed.reopen();
     });
   }
 
   async #do(request: DeviceFrame): Promise<GatewayFrame> {
     const { hello, subscribe, unsubscribe, watch, renew } = request;
     if (hello) return this.#greet(hello);
-    if (subscribe || unsubscribe || watch || renew) return this.#feed!.change(request);
-    return (await this.#feed!.call?.(request)) ?? (await this.#post(request))[0];
+    if (subscribe || unsubscribe || watch || renew) return this.#feed.change(request);
+    return (await this.#feed.call(request)) ?? (await this.#post(request))[0];
   }
 
   async #greet(hello: Hello): Promise<GatewayFrame> {
     this.#line.hello = hello;
-    const frames = new FrameFeed(this.#line);
-    this.#feed = frames;
-    const answer = await frames.open();
-    this.#maxSilence = Math.max(maxSilence, 3 * (answer?.welcome?.heartbeat_millis ?? 0));
-    if (answer) return answer;
-    this.#feed = new AddressFeed(this.#line, () => this.#callGetsThrough());
-    // No stream is open yet, so this is what finds out whether the token is the user's.
-    const [{ problem }] = await this.#readCursor();
-    if (problem?.status === 401 || problem?.status === 403) return { goodbye: problem };
-    return { welcome: { user: hello.user, heartbeat_millis: heartbeatMillis } };
+    const answer = await this.#feed.open();
+    this.#maxSilence = Math.max(maxSilence, 3 * (answer.welcome?.heartbeat_millis ?? 0));
+    return answer;
   }
 
   #post(request: DeviceFrame): ReturnType<typeof post> {
     return post(this.#line.gateway, request, authorization(this.#line.hello), this.#closed.signal);
   }
 
-  /** It needs the token and a leader. */
-  #readCursor(): ReturnType<typeof post> {
-    const reader = this.#line.hello.user;
-    return this.#post({ list_cursors: { reader, timelines: ["inbox/" + reader] } });
-  }
-
-  #callGetsThrough(): Promise<boolean> {
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(resolve, starvedTime, false);
-      void this.#readCursor().then(() => resolve(true), reject).finally(() => clearTimeout(timer));
-    });
-  }
-
   async #ping(): Promise<GatewayFrame> {
     if ([...this.#line.streams].some((s) => Date.now() - s.heard > this.#maxSilence)) this.#reopenSoon();
-    const [{ problem }, date] = await this.#readCursor();
+    // This call needs the token and a leader.
+    const reader = this.#line.hello.user;
+    const [{ problem }, date] = await this.#post({ list_cursors: { reader, timelines: ["inbox/" + reader] } });
     if (problem?.status === 401) return { problem };
     const clock_millis = String(Date.parse(date ?? "") || 0);
     return { pong: { cluster_available: (problem?.status ?? 0) < 500, clock_millis } };

@@ -1,4 +1,4 @@
-// What the two ways to listen by Server-Sent Events have in common.
+// Streams of Server-Sent Events, and what a connection notes about them.
 
 import { seqOf } from "./encoding.js";
 import { offline } from "./errors.js";
@@ -10,16 +10,6 @@ const maxRecordBytes = 16_384;
 /** Bounds one small request, in milliseconds. News and pongs would hide that it hangs. */
 const requestTime = 30_000;
 
-/** Feed brings the news of one session. Its calls come one after the other. */
-export interface Feed {
-  /** Does a subscribe, an unsubscribe, a watch or a renew, and returns the answer. */
-  change(request: DeviceFrame): Promise<GatewayFrame>;
-  /** Does a call within the session if that matters and is possible. Otherwise it returns nothing. */
-  call?(request: DeviceFrame): Promise<GatewayFrame | undefined>;
-  /** Opens its streams again, each where it stands. */
-  reopen(): Promise<unknown>;
-}
-
 /** Stream is one response with events. */
 export interface Stream {
   stop: AbortController;
@@ -28,7 +18,7 @@ export interface Stream {
   tell(news: GatewayFrame): void;
 }
 
-/** Line is what a Feed has of its connection. */
+/** Line is what a FrameFeed has of its connection. */
 export interface Line {
   readonly gateway: string;
   readonly closed: AbortSignal;

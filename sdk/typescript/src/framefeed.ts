@@ -1,6 +1,6 @@
 import { offline } from "./errors.js";
 import {
-  newStream, noteFollows, noteNews, postFrames, readEvents, refusalOf, stopStreams, type Feed, type Line, type Stream,
+  newStream, noteFollows, noteNews, postFrames, readEvents, refusalOf, stopStreams, type Line, type Stream,
 } from "./feed.js";
 import type { DeviceFrame, GatewayFrame } from "./wire.js";
 
@@ -14,7 +14,7 @@ const unanswered: GatewayFrame = {};
  * FrameFeed is one stream with the frames of a WebSocket: see docs/reference/gateway.md. Changes are posted to it. If a
  * load balancer brings one to another gateway, a new stream begins with all that the old one had.
  */
-export class FrameFeed implements Feed {
+export class FrameFeed {
   readonly #waiting = new Map<string, (answer: GatewayFrame) => void>();
   #lastId = 0;
   /** The gateway's name for the stream, while that is open. */
@@ -26,9 +26,9 @@ export class FrameFeed implements Feed {
 
   /**
    * Opens a stream, with one more request if that is given. Returns the answer to that, or else to the hello. It may be
-   * a goodbye, and is nothing if the gateway is too old for such a stream.
+   * a goodbye.
    */
-  async open(request?: DeviceFrame): Promise<GatewayFrame | undefined> {
+  async open(request?: DeviceFrame): Promise<GatewayFrame> {
     const { line } = this;
     stopStreams(line);
     const stream = newStream(line);
@@ -40,8 +40,6 @@ export class FrameFeed implements Feed {
     }
     if (Object.keys(line.watch).length > 0) frames.push({ watch: line.watch });
     const [response, answered] = await this.#post("/v1/events", frames.concat(request ?? []), signal);
-    if (response.status === 404 || response.status === 405) return void stream.stop.abort();
-    if (response.status === 400 && request?.sync_dialogs) return void stream.stop.abort();
     if (!response.ok) return { goodbye: await refusalOf(response) };
     const take = (name: string, data: GatewayFrame) => {
       if (name === "stream") this.#id = data.id;
@@ -49,7 +47,7 @@ export class FrameFeed implements Feed {
     };
     readEvents(response, stream, take).catch(line.fail);
     const answers = await answered;
-    const answer = request ? answers.pop() : answers[0];
+    const answer = answers.at(request ? -1 : 0)!;
     const problem = answers.find((f) => f.problem)?.problem;
     if (problem) throw offline(`the stream could not be resumed: ${problem.title}: ${problem.detail}`);
     // The new session tells of changes only after a sync, and one may have been lost between the streams.
@@ -59,11 +57,11 @@ export class FrameFeed implements Feed {
 
   async reopen(request?: DeviceFrame): Promise<GatewayFrame> {
     const answer = await this.open(request);
-    if (!answer) throw offline("the stream has come to an older gateway");
     if (answer.goodbye) this.line.tell(answer);
     return answer;
   }
 
+  /** Does a subscribe, an unsubscribe, a watch or a renew, and returns the answer. */
   async change(request: DeviceFrame): Promise<GatewayFrame> {
     const { line } = this;
     noteFollows(line, request);

@@ -19,7 +19,7 @@ export type Request = { command: keyof Commands; args: unknown[] } | { query: Qu
  */
 export type Note = { from: string; to?: string } & (
   | { is: "who" | "resigned" }
-  /** `live` says that it has live queries, sync, search and evict. A tab stands in for a holder without them. */
+  /** `live` is always true. A tab of release 0.6 sends no live queries to a holder without it. */
   | { is: "opening" | "holder"; live?: boolean; offline?: boolean }
   | { is: "request"; id: number; request: Request }
   | { is: "unsubscribe"; id: number }

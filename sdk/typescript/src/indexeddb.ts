@@ -5,7 +5,7 @@ import { newer, type Store } from "./store.js";
 const records = "records";
 
 // The keys of a Store are texts. These are not, so no scan returns them and no wipe removes them.
-/** Has a mark that tells a database from a later one of the same name. Older versions of this package wrote none. */
+/** Has a mark that tells a database from a later one of the same name. A database may lack the mark. */
 const birthKey = 0;
 /** Exists if the holder of a term must not use the store any more. */
 const fenceKey = (term: string) => [term];

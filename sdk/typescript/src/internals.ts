@@ -77,7 +77,7 @@ export interface TimelineInternals {
   blankMillis?: number;
   /** @internal Stored messages that may have replies although no summary says so. An expired one then stays. */
   unsummed?: Intervals;
-  /** @internal The SeqId up to which an older device or gateway may have left out the expiries of messages. */
+  /** @internal The SeqId up to which messages were stored without Account.terms, and may lack their expiries. */
   termless?: number;
   /** @internal What the cluster has counted in collapsed threads. */
   threads?: CountedThreads;

@@ -3,9 +3,6 @@ import type { Problem } from "./wire.js";
 /** In milliseconds. It follows a failure that names no time. */
 export const defaultPause = 1000;
 
-/** After so many milliseconds a device asks again whether the cluster has got dialogs. */
-export const dialogsRetry = 60_000;
-
 /** The reason of a request that was left out because an earlier one has failed. */
 export const notAttempted = "NOT_ATTEMPTED";
 
@@ -14,9 +11,6 @@ export function mayPass(p?: Problem): boolean {
   if (!p || p.title === notAttempted) return true;
   return p.retry_after_millis !== undefined || (p.status ?? 0) >= 500 || p.status === 401;
 }
-
-/** Reports whether a request has failed because the cluster has no dialogs. */
-export const lacksDialogs = (p?: Problem): boolean => p?.title === "UPGRADE_INCOMPLETE" || p?.status === 501;
 
 /** Reports whether a failure leaves the outcome open. Of those that name a time, only one does. */
 export const mayHaveApplied = (p?: Problem): boolean =>

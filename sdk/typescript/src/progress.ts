@@ -12,7 +12,7 @@ export function progressOf(p: Parts): Progress {
   return {
     listLoaded: !!(p.ledger.account.listed || p.ledger.account.token),
     caughtUp: p.link.up && p.link.hasWholeInbox() && p.dialogs.isCurrent() && !all.some(isBehind),
-    sent: !queued && !(p.link.hasTerms() && (clearing || p.blocks.hasUnsent())) && !all.some((t) => hasUnsent(p, t)),
+    sent: !queued && !clearing && !p.blocks.hasUnsent() && !all.some(hasUnsent),
   };
 }
 
@@ -22,8 +22,7 @@ function isBehind(t: Tracked): boolean {
   return unheard || t.doubt !== Doubt.NoDoubt || !!t.joinedMillis || (t.announced > t.complete && !t.fromNow);
 }
 
-function hasUnsent({ link }: Parts, t: Tracked): boolean {
-  const settings =
-    (link.dialogs && t.unsent) || (link.hasTags() && t.unsentTags) || (link.hasTerms() && t.unsentFollows);
+function hasUnsent(t: Tracked): boolean {
+  const settings = t.unsent ?? t.unsentTags ?? t.unsentFollows;
   return hasUnsentMarks(t) || (!!t.hiding && !t.unackable) || (!!settings && !t.unsettable);
 }

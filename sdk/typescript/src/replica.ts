@@ -157,25 +157,24 @@ export class Replica {
     return this.#step(now, () => {});
   }
 
-  /** Is welcomed for a gateway that does not know dialogs. */
+  /** Says that a gateway has welcomed the device. It ends any earlier connection. */
   connected(now: number): Promise<Output> {
-    return this.welcomed(now, {});
+    return this.#step(now, (p) => beginLink(p, false));
   }
 
-  /** Says that a gateway has welcomed the device. It ends any earlier connection. */
-  welcomed(now: number, welcome: Welcome): Promise<Output> {
-    return this.#step(now, (p) => beginLink(p, welcome, false));
+  /** Is connected: nothing in a welcome changes what a replica does. */
+  welcomed(now: number, _welcome: Welcome): Promise<Output> {
+    return this.connected(now);
   }
 
   /**
-   * Takes the place of welcomed if the gateway speaks version 2. Send its frames with the hello. A Replica gives and
+   * Takes the place of connected if the gateway speaks version 2. Send its frames with the hello. A Replica gives and
    * takes single frames, and knows no envelopes.
    */
   hello(now: number): Promise<Output> {
     // Hellos that get no answer must not use up the attempts of the outbox.
     const refused = this.#parts.link.v2 && !this.#parts.link.answered;
-    const welcome = { knows_dialogs: true, knows_tags: true, knows_withheld: true, knows_terms: true };
-    return this.#step(now, (p) => beginLink(p, welcome, true), (p) => {
+    return this.#step(now, (p) => beginLink(p, true), (p) => {
       requestWithHello(p);
       if (!refused && !p.copies.unsure) p.sender.sendWithHello();
     });
@@ -468,9 +467,9 @@ async function settle(p: Parts, t: Tracked): Promise<void> {
   p.ledger.pending.add(t);
 }
 
-async function beginLink(p: Parts, welcome: Welcome, v2: boolean): Promise<void> {
+async function beginLink(p: Parts, v2: boolean): Promise<void> {
   endLink(p);
-  p.link.connect(welcome, v2);
+  p.link.connect(v2);
   p.subscriptions.reset();
   p.channels.reset();
   p.marks.reset();

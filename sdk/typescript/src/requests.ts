@@ -1,10 +1,9 @@
 import type { Parts } from "./assemble.js";
 import { compareText } from "./encoding.js";
-import { mayBeHidden } from "./parts/dialogs/fallback.js";
 import { isPulledOnly } from "./parts/fetch/ranks.js";
 import { frozen, hasUnsentMarks, history, type Tracked } from "./parts/ledger/tracked.js";
 import { hasCounts } from "./parts/ledger/viewing.js";
-import { maxCursors, type RequestKind } from "./parts/link/link.js";
+import type { RequestKind } from "./parts/link/link.js";
 import { maySkip, mustProbe } from "./parts/stream/behind.js";
 import { Doubt, Priority } from "./timeline.js";
 
@@ -12,8 +11,7 @@ import { Doubt, Priority } from "./timeline.js";
 const maxHelloSubscribes = 32;
 
 /** A report is no request. The needs after it take turns with requests of another kind. */
-type Need =
-  | RequestKind | "report" | "hide" | "update" | "ask hidden" | "mark tags" | "follow" | "list threads" | "clear";
+type Need = RequestKind | "report" | "hide" | "update" | "mark tags" | "follow" | "list threads" | "clear";
 
 /** Returns the timelines that need each kind of request, by priority and then by id. */
 function findNeeds(p: Parts): Map<Need, Tracked[]> {
@@ -50,10 +48,9 @@ function findNeeds(p: Parts): Map<Need, Tracked[]> {
     add("hide", sure && !clears && !t.unackable && !!t.hiding && !t.cleared);
     needed ||= !!t.unsent;
     add("update", sure && !!t.unsent && p.settings.mayUpdate(t));
-    add("ask hidden", !p.link.dialogs && !frozen(t) && !t.stale && mayBeHidden(t, p.cursors.hasPreviews()));
     add("audience", sure && p.audiences.needsAudience(t));
-    add("select", p.link.knowsTags && !frozen(t) && (t.views.pages.length > 0 || hasCounts(t.views.wished)));
-    add("mark tags", p.link.knowsTags && sure && !!t.unsentTags && !t.unsettable);
+    add("select", !frozen(t) && (t.views.pages.length > 0 || hasCounts(t.views.wished)));
+    add("mark tags", sure && !!t.unsentTags && !t.unsettable);
     needed ||= !!t.unsentFollows;
     add("follow", sure && !!t.unsentFollows && p.threads.maySendFollows(t));
     add("list threads", sure && !!t.threads?.partial);
@@ -80,7 +77,7 @@ export async function request(p: Parts): Promise<void> {
   ifDue("subscribe", (all) => p.subscriptions.subscribe(all));
   if (p.subscriptions.open(needs.get("open"), needs.get("unsubscribe"))) {
     needs.delete("unsubscribe");
-    if (p.link.hasTags()) ifDue("select", (all) => p.pages.askViews(all)); // next to the open, it shares its read
+    ifDue("select", (all) => p.pages.askViews(all)); // next to the open, it shares its read
   }
   if (!p.link.busy.has("unsubscribe")) p.subscriptions.unsubscribe(needs.get("unsubscribe")?.[0]);
   ifDue("count", (all) => p.cursors.askCursors(all));
@@ -93,22 +90,17 @@ export async function request(p: Parts): Promise<void> {
   ifDue("audience", ([t]) => p.audiences.askAudience(t!));
   ifDue("ack read", (all) => p.marks.ack("ack read", all));
   ifDue("ack read", (all) => p.marks.ack("hide", all), "hide");
-  if (mayWrite) ifDue("ack read", (all) => p.settings.updateDialogs(all), "update");
-  if (p.link.hasTags()) {
-    if (mayWrite) ifDue("ack read", ([t]) => p.tagMarks.sendTagMarks(t!), "mark tags");
-    if (mayWrite && p.link.hasTerms()) {
-      ifDue("ack read", ([t]) => p.threads.sendFollows(t!), "follow");
-      // The list tells first whether a restore has undone the removal.
-      if (p.ledger.account.token) ifDue("ack read", ([t]) => p.marks.sendClear(t!), "clear");
-    }
-    ifDue("select", (all) => p.pages.askViews(all));
-  } else if (needs.has("select") || needs.has("mark tags")) {
-    p.ledger.wakeAt(p.link.tagsAt);
+  if (mayWrite) {
+    ifDue("ack read", (all) => p.settings.updateDialogs(all), "update");
+    ifDue("ack read", ([t]) => p.tagMarks.sendTagMarks(t!), "mark tags");
+    ifDue("ack read", ([t]) => p.threads.sendFollows(t!), "follow");
+    // The list tells first whether a restore has undone the removal.
+    if (p.ledger.account.token) ifDue("ack read", ([t]) => p.marks.sendClear(t!), "clear");
   }
-  ifDue("count", (all) => p.fallback.askHidden(all.slice(0, maxCursors)), "ask hidden");
+  ifDue("select", (all) => p.pages.askViews(all));
   ifDue("ack stored", (all) => p.marks.isAckDue() && p.marks.ack("ack stored", all));
   if (p.link.live && !p.link.busy.has("count") && p.dialogs.mayList()) p.dialogs.list();
-  if (p.link.hasTerms()) ifDue("count", ([t]) => p.threads.listThreads(t!), "list threads");
+  ifDue("count", ([t]) => p.threads.listThreads(t!), "list threads");
   if (p.link.v2) p.reports.report(needs.get("report"));
 }
 

@@ -283,7 +283,7 @@ export class Runtime implements Waking {
     this.#live.connected(session.upgraded);
     return this.#step((r, now) => {
       this.#session = session;
-      return session.upgraded ? r.hello(now) : r.welcomed(now, session.welcome);
+      return session.upgraded ? r.hello(now) : r.connected(now);
     }).then(() => this.#outgoing.flush(), inStatus);
   }
 

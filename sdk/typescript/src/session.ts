@@ -205,7 +205,7 @@ export class Session {
     this.#timers.add(timer);
   }
 
-  /** An older gateway cannot parse a call with a newer field. That fails the calls in flight, and not the device. */
+  /** A gateway ends the session at a call that it cannot parse. That fails the calls in flight, not the device. */
   #takeGoodbye(problem: Problem): void {
     const blamed = this.welcomed && problem.title === "INVALID_ARGUMENT" ? this.#calls.splice(0, maxCalls) : [];
     for (const call of blamed) call.reject(new Goodbye(problem));

@@ -29,22 +29,22 @@ export class StreamConn implements Conn {
   #posting = false;
   /** A POST needs the token that the session has, so none leaves while a renewal is unanswered. */
   #renewal?: DeviceFrame;
-  #older?: Conn;
+  #version1?: Conn;
 
   constructor(
     readonly gateway: string, readonly listener: Listener, readonly patience: Patience, readonly downgrade: Downgrade,
   ) {}
 
   get pongTime(): number | undefined {
-    return this.#older?.pongTime;
+    return this.#version1?.pongTime;
   }
 
   get clockStep(): number | undefined {
-    return this.#older?.clockStep;
+    return this.#version1?.clockStep;
   }
 
   send(frame: DeviceFrame): void {
-    if (this.#older) return this.#older.send(frame);
+    if (this.#version1) return this.#version1.send(frame);
     if (frame.hello) return void this.#listen(frame).catch((error) => this.listener.closed(error));
     this.#queue.push(frame);
     this.#postSoon();
@@ -52,7 +52,7 @@ export class StreamConn implements Conn {
 
   close(): void {
     this.#stop.abort();
-    this.#older?.close();
+    this.#version1?.close();
   }
 
   async #listen(first: DeviceFrame): Promise<void> {
@@ -61,8 +61,8 @@ export class StreamConn implements Conn {
     const response = upgrade && (await this.#open(first));
     if (this.#stop.signal.aborted) return;
     if (!response) {
-      this.#older = this.downgrade.now();
-      return this.#older.send(first);
+      this.#version1 = this.downgrade.now();
+      return this.#version1.send(first);
     }
     if (!response.ok) return this.listener.frame({ goodbye: await refusalOf(response) });
     let taken = Promise.resolve();

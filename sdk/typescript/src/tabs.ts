@@ -9,7 +9,6 @@ import { LifeCycle, type Waking } from "./lifecycle.js";
 import type { SharedOptions } from "./options.js";
 import { need, randomId } from "./platform.js";
 import { checkSharedOptions } from "./shapes.js";
-import { StandIn } from "./standin.js";
 import { wipe } from "./store.js";
 import { Wishes } from "./wishes.js";
 
@@ -58,10 +57,6 @@ interface Open {
   request: Request;
   /** An earlier holder may have done it. */
   repeated?: boolean;
-  /** It is one of the stand-in, and goes to the holder as it is. */
-  plain?: boolean;
-  /** Ends a query that the stand-in serves. */
-  stop?: Unsubscribe;
   resolve(result: never): void;
   reject?(error: DeviceError): void;
 }
@@ -91,7 +86,6 @@ class Tab implements Waking {
   /** A holder keeps these only in memory, so each tab repeats them to the next one. */
   readonly #wishes = new Wishes();
   offline: boolean;
-  #standIn?: StandIn;
 
   constructor(readonly options: SharedOptions) {
     this.#name = nameOf(options);
@@ -125,23 +119,18 @@ class Tab implements Waking {
     });
   }
 
-  #run(command: keyof Commands, args: unknown[], plain = false): Promise<never> {
+  #run(command: keyof Commands, args: unknown[]): Promise<never> {
     return new Promise((resolve, reject) => {
       this.#ended.signal.throwIfAborted();
-      this.#ask({ request: { command, args: structuredClone(args) }, plain, resolve, reject });
+      this.#ask({ request: { command, args: structuredClone(args) }, resolve, reject });
     });
   }
 
   observe<Q extends Query>(query: Q, observer: (result: Results[Q["of"]]) => void, refused?: Refused): Unsubscribe {
-    return this.#observe(query, { resolve: observer, reject: refused ?? raise });
-  }
-
-  #observe(query: Query, open: Omit<Open, "request">): Unsubscribe {
-    const id = this.#ask({ ...open, request: { query } });
+    const id = this.#ask({ request: { query }, resolve: observer, reject: refused ?? raise });
     if (this.#ended.signal.aborted) this.#tellEnd(id);
     else if (this.#doubted && query.of === "status") queueMicrotask(() => this.#settle(id, this.status));
     return () => {
-      this.#open.get(id)?.stop?.();
       this.#open.delete(id);
       if (this.#holder) this.#say({ is: "unsubscribe", from: this.#id, to: this.#holder, id });
     };
@@ -153,7 +142,6 @@ class Tab implements Waking {
   }
 
   async close(): Promise<void> {
-    this.#dismissStandIn();
     // The holder does what it was asked before, so the caller must learn of that. This request waits behind it.
     if (this.#holder) await this.run("markRead", "", 0).catch(() => {});
     const end = () => this.#end(closed());
@@ -179,26 +167,8 @@ class Tab implements Waking {
     return id;
   }
 
-  /** Gives a request to the stand-in, or else to the holder. */
-  #send(id: number, open: Open): void {
-    const { request } = open;
-    const standIn = open.plain ? undefined : this.#standIn;
-    try {
-      if ("query" in request) open.stop = standIn?.observe(request.query, (result) => this.#settle(id, result));
-      else if (standIn?.does(request.command, request.args)) return this.#settle(id, undefined);
-    } catch (error) {
-      return queueMicrotask(() => this.#settle(id, undefined, failureOf(error)));
-    }
-    if (!open.stop) this.#say({ is: "request", from: this.#id, to: this.#holder, id, request });
-  }
-
-  #dismissStandIn(): void {
-    for (const open of this.#open.values()) {
-      open.stop?.();
-      open.stop = undefined;
-    }
-    this.#standIn?.end();
-    this.#standIn = undefined;
+  #send(id: number, { request }: Open): void {
+    this.#say({ is: "request", from: this.#id, to: this.#holder, id, request });
   }
 
   #say(note: Note): void {
@@ -215,31 +185,22 @@ class Tab implements Waking {
     switch (note.is) {
       case "holder":
         if (!this.#holder) this.offline = !!note.offline;
-        return this.#turnTo(note.from, !!note.live);
+        return this.#turnTo(note.from);
       case "result":
         // What a former holder has seen is out of date, and the present one was asked again.
         return note.from === this.#holder ? this.#settle(note.id, note.result, note.error) : undefined;
       case "online":
         return void (this.offline = !note.online);
       case "event":
-        this.#standIn?.take(note.event);
         return this.options.onEvent?.(note.event);
       case "failed":
         return this.#end(new DeviceError(note.error.reason, note.error.message));
     }
   }
 
-  #turnTo(holder: string, live: boolean): void {
+  #turnTo(holder: string): void {
     if (holder === this.#holder) return;
     const repeated = !!this.#holder;
-    this.#holder = undefined; // what is asked now goes with all the rest
-    this.#dismissStandIn();
-    if (!live) {
-      this.#standIn = new StandIn(this.options.user, {
-        run: (command, ...args) => this.#run(command, args, true),
-        observe: (query, resolve) => this.#observe(query, { resolve, plain: true }),
-      });
-    }
     this.#holder = holder;
     this.#doubted = false;
     const open = [...this.#open];
@@ -251,7 +212,6 @@ class Tab implements Waking {
   /** Repeats what is open. Notes to a tab that stands still may be dropped, so the same holder may need that too. */
   #askAgain(to: string, repeated = true, all = [...this.#open]): void {
     for (const [id, open] of all) {
-      if (open.stop) continue;
       open.repeated = repeated;
       if (repeated && "query" in open.request) this.#say({ is: "unsubscribe", from: this.#id, to, id });
       this.#send(id, open);
@@ -268,7 +228,6 @@ class Tab implements Waking {
   #end(error: DeviceError): void {
     if (this.#ended.signal.aborted) return;
     this.#ended.abort(error);
-    this.#dismissStandIn();
     this.#channel.close();
     for (const id of this.#open.keys()) this.#tellEnd(id);
   }

@@ -196,7 +196,7 @@ export interface Operation extends OperationInternals {
   /** That of its entry once it is sent, or 0. */
   seqId: number;
   /**
-   * Why it is not sent again: a reason of docs/errors.md, GAVE_UP, UNSUPPORTED by an older gateway,
+   * Why it is not sent again: a reason of docs/errors.md, GAVE_UP,
    * PARTICIPANTS_CHANGED after a restore, INHERITED with a copied store, or OUTDATED for a leave before a new join.
    * In the event "removed", LEFT says that the cluster has the message, but the user has left before the device got it.
    */

@@ -14,16 +14,25 @@ const logs = new Map<string, Message[]>();
 const history = { cluster_id: "c", epoch: 1 };
 const config = { user: "alice", device: "phone" };
 
-function answer({ list_cursors: list, sync, ack }: DeviceFrame): GatewayFrame {
-  if (list) {
-    const from = Number(list.page_token || 0);
-    const cursors = (list.timelines ?? ids.slice(from, from + 400)).map((timeline) => {
-      const last = String(logs.get(timeline)?.length ?? 0);
-      return { timeline, last_seq_id: last, unread: last };
-    });
-    const more = !list.timelines && from + 400 < ids.length;
-    return { list_cursors: { history, cursors, next_page_token: more ? String(from + 400) : "" } };
-  }
+const stateOf = (timeline: string) => {
+  const last = String(logs.get(timeline)?.length ?? 0);
+  const preview = { newest: logs.get(timeline)?.at(-1) };
+  return { timeline, first_seq_id: "1", last_seq_id: last, unread: last, preview };
+};
+
+/** A token has the number of conversations with messages, and where its next page begins. */
+function syncDialogs(token = ""): GatewayFrame {
+  const [had, from = 0] = token ? token.split("/").map(Number) : [];
+  const changed = had === undefined || had < 0 ? ids : ids.slice(had, logs.size);
+  const has_more = from + 400 < changed.length;
+  const dialogs = changed.slice(from, from + 400).map(stateOf);
+  const sync_token = has_more ? `${had ?? -1}/${from + 400}` : `${logs.size}/0`;
+  return { sync_dialogs: { history, dialogs, has_more, sync_token, from_start: !token, blocks_version: "0" } };
+}
+
+function answer({ list_cursors: list, sync_dialogs, sync, ack }: DeviceFrame): GatewayFrame {
+  if (sync_dialogs) return syncDialogs(sync_dialogs.sync_token);
+  if (list) return { list_cursors: { history, cursors: list.timelines!.map(stateOf) } };
   if (!sync) return ack ? { ack: {} } : { done: {} };
   const timelines = sync.have!.slice(0, 10).map(({ timeline }) => ({
     timeline: { timeline }, messages: logs.get(timeline!),

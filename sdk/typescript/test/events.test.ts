@@ -92,28 +92,6 @@ test("nginx as docs/operate/proxies.md has it", { skip: !hasNginx && "nginx is n
   await t.test("events", (t) => holdsEveryLimit(t, events(url)));
 });
 
-test("at an older gateway, a watch that is too long for an address is dropped, and messages come", async (t) => {
-  const { url } = await startProxy(t, { gateways: [cluster.gateway], old: true });
-  const [timeline] = names(1, "conv/") as [string];
-  const { device, breaks, sees, hears } = await open(t, events(url), [timeline]);
-  await device.watch(names(200), []);
-  await device.send(timeline, { payload: "hello" });
-  await sees(timeline, "hello");
-  await device.watch(["bob"], []);
-  await hears("bob", 0);
-  assert.deepEqual(breaks, []);
-});
-
-test("at an older gateway, streams leave a browser one connection to send by", async (t) => {
-  const { url } = await startProxy(t, { gateways: [cluster.gateway], old: true });
-  const followed = names(170, "conv/").sort();
-  const { device, log, breaks, sees } = await open(t, events(url), followed);
-  await log.find((e) => e.kind === "refused" && e.timeline === followed.at(-1));
-  await device.send(followed[0]!, { payload: "hello" });
-  await sees(followed[0]!, "hello");
-  assert.deepEqual(breaks, []);
-});
-
 test("tidemark dev lets the pages of --origins call its gateways", async () => {
   for (const [Origin, status] of [["http://localhost:5173", 200], ["http://localhost:5174", 403]] as const) {
     const body = JSON.stringify({ hello: { user: "alice", device: "page" } });

@@ -5,7 +5,7 @@ import { Device, Memory, Replica } from "@tidemark/device";
 import { Player } from "./script.js";
 import { nowhere, until } from "./support.js";
 
-// A fixture is what the first version with its feature has stored. Never write it again: a new format adds another.
+// A fixture is a recorded store. Never write it again: a new format adds another.
 async function playerOf(name: string): Promise<Player> {
   const text = readFileSync(new URL(`../test/fixtures/${name}.json`, import.meta.url), "utf8");
   const store = new Memory();

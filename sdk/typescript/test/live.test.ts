@@ -164,7 +164,7 @@ test("a malformed call fails alone, and names its field", async (t) => {
   await assert.rejects(device.search({ query: "a" }), { reason: "UNSUPPORTED", message: /--search/ });
 });
 
-test("a call that an older gateway cannot parse does not stop the device", async (t) => {
+test("a call that the gateway cannot parse does not stop the device", async (t) => {
   const { stage, device, pass } = await setUp(t);
   const failed = assert.rejects(device.call({ list_blocks: {} }), { reason: "INVALID_ARGUMENT" });
   await stage.take("list_blocks");

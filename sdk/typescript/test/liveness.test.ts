@@ -33,7 +33,7 @@ async function setUp(t: TestContext) {
   t.after(() => device.close());
   const greet = async () => {
     await stage.answer("ping", { pong: { cluster_available: true } });
-    await stage.answer("list_cursors", { list_cursors: {} });
+    await stage.answer("list_cursors", { list_cursors: { cursors: [{ timeline: "inbox/alice" }] } });
     await stage.answer("subscribe", { done: {} });
     stage.requests.all.length = 0;
   };

@@ -11,15 +11,13 @@ import { Log, root } from "./support.js";
 interface Path {
   /** Requests go to these in turn. */
   gateways: string[];
-  /** Answers as a gateway without frame streams does. */
-  old?: boolean;
 }
 
 /**
  * Starts a proxy with the limits that a device meets on its way: nginx takes lines of 8 KB, and a browser has six
  * connections to a host. It logs each request as "METHOD PATH STATUS".
  */
-export async function startProxy(t: TestContext, { gateways, old }: Path) {
+export async function startProxy(t: TestContext, { gateways }: Path) {
   const requests = new Log<string>();
   const waiting: (() => void)[] = [];
   let free = 6;
@@ -27,7 +25,6 @@ export async function startProxy(t: TestContext, { gateways, old }: Path) {
   const pass = (from: IncomingMessage, to: ServerResponse) => {
     const line = `${from.method} ${from.url!.split("?")[0]}`;
     if (from.url!.length > 8192) return void to.writeHead(414).end("<html>Request-URI Too Large</html>");
-    if (old && /^POST .*\/events$/.test(line)) return void to.writeHead(405).end();
     const { method, headers } = from;
     const onward = request(gateways[turn++ % gateways.length] + from.url!, { method, headers, agent: false });
     onward.on("response", (answer) => {

@@ -126,30 +126,6 @@ test("each tab gets what it has asked for, also from the next holder", async (t)
   await reaches(c, Priority.Followed);
 });
 
-test("a tab stands in for a holder without live queries, and then takes over", async (t) => {
-  const { conv, tab, write, screen } = await setUp(t);
-  const { postMessage } = BroadcastChannel.prototype;
-  const asked = new Set<string>();
-  type Note = { request?: { command?: string; query?: { of: string } } };
-  t.mock.method(BroadcastChannel.prototype, "postMessage", function (this: BroadcastChannel, note: Note) {
-    if (note.request) asked.add(note.request.command ?? note.request.query!.of);
-    postMessage.call(this, { ...note, live: undefined });
-  });
-  const [older, newer] = [await tab(), await tab()];
-  const { shows, stop } = screen(newer);
-  await shows(1);
-  await older.follow(conv, Priority.Background);
-  await write();
-  await shows(2);
-  for (const call of [() => newer.sync(), () => newer.usage()]) await assert.rejects(call, { reason: "UNSUPPORTED" });
-  assert.deepEqual([...asked].sort(), ["call", "follow", "stats", "status", "timelines", "watch"]);
-  await older.close();
-  await write();
-  await shows(3);
-  stop();
-  await reaches(newer, Priority.Background);
-});
-
 test("a suspended tab holds no lock, leaves the others running, and hears of a logout", async (t) => {
   const { ann, tab, write, screen } = await setUp(t);
   const [a, b] = [await tab(), await tab()];

@@ -37,9 +37,6 @@ interface Input {
     { client_time?: string; expected_revision?: number; timer_seconds?: number };
   update?: Parameters<Replica["updateDialog"]>[2] &
     { muted_until_millis?: number; marked_unread?: boolean; notification_level?: number };
-  dialogs?: boolean;
-  tags?: boolean;
-  terms?: boolean;
   tag?: string;
   without_replies?: boolean;
   optimistic?: boolean;
@@ -102,13 +99,17 @@ export class Player {
         this.#copy = { device: id, adoptCopy: true };
         return (await this.open()).replica.tick(at);
       case "restart": return (await this.open()).replica.tick(at);
+      case "restart_without_terms": {
+        const records = [...(await this.store.scan("a", "a")), ...(await this.store.scan("t", "u"))];
+        const dropped = (json: string) =>
+          JSON.stringify({ ...JSON.parse(json), terms: undefined, timerSeconds: undefined });
+        await this.store.commit({ deletes: [], puts: new Map(records.map(([key, json]) => [key, dropped(json)])) });
+        return (await this.open()).replica.tick(at);
+      }
       case "tick": return r.tick(at);
       case "hello": return r.hello(at);
       case "flush": return r.flush(at, !!input.confirm);
-      case "connected":
-        return r.welcomed(at, {
-          knows_dialogs: input.dialogs, knows_tags: input.tags, knows_withheld: input.tags, knows_terms: input.terms,
-        });
+      case "connected": return r.connected(at);
       case "mark_tag_read": return r.markTagRead(at, timeline, input.tag ?? "", last);
       case "set_clock_offset": return r.setClockOffset(at, input.offset ?? 0);
       case "update_dialog": {

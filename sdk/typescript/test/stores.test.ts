@@ -47,7 +47,7 @@ for (const [kind, open] of Object.entries<() => Promise<Store>>(kinds)) {
       await until(device.status.bind(device), (s) => s.phase === "failed" && s.error?.reason === "CORRUPT");
     });
 
-    test("each migration runs once, even if a later one fails; an older app is refused", async () => {
+    test("each migration runs once, even if a later one fails; an app with fewer is refused", async () => {
       const store = await open();
       const add = (mark: string): Migration => async (from, batch) =>
         void batch.puts.set("x", ((await from.scan("x", "x"))[0]?.[1] ?? "") + mark);

@@ -108,10 +108,10 @@ test("a store that cannot be opened fails the tab", async (t) => {
 test("a tab changes settings and observes the totals by way of the holder", async (t) => {
   const { stage, tabs } = await openTabs(t, 2);
   const tab = tabs[1]!;
-  await stage.answer("list_cursors", { list_cursors: {} });
+  await stage.answer("list_cursors", { list_cursors: { cursors: [{ timeline: tab.inbox }] } });
   stage.say({ caught_up: { timeline: tab.inbox } });
-  const cursors = [{ timeline: "conv/1", last_seq_id: "2", unread: "2" }];
-  await stage.answer("list_cursors", { list_cursors: { cursors } });
+  const dialogs = [{ timeline: "conv/1", last_seq_id: "2", unread: "2" }];
+  await stage.answer("sync_dialogs", { sync_dialogs: { dialogs, from_start: true, sync_token: "1" } });
   await until(tab.totals.bind(tab), (totals) => totals.badge === 2);
   const muted = until(tab.totals.bind(tab), (totals) => totals.badge === 0);
   await tab.mute("conv/1", true);
@@ -122,26 +122,4 @@ test("a tab changes settings and observes the totals by way of the holder", asyn
     () => tab.muteUntil("conv/1", new Date() as never),
     () => tab.updateDialog("conv/1", { marked_unread: true } as never),
   ]) await assert.rejects(wrong, { reason: "INVALID_ARGUMENT" });
-});
-
-test("a message with a timer of its own waits for a holder that knows timers", async (t) => {
-  // This holder has only the released commands, and its submit would drop the timer.
-  const older = new BroadcastChannel(t.name);
-  t.after(() => older.close());
-  const ending = new Log<() => void>();
-  void navigator.locks.request(t.name, () => new Promise<void>(ending.add));
-  const end = await ending.find(() => true);
-  older.onmessage = ({ data: { is, from, to, id, request } }) => {
-    if (is === "who") older.postMessage({ is: "holder", from: "older" });
-    if (to !== "older" || !["stats", "submit"].includes(request?.command)) return;
-    older.postMessage({ is: "result", from: to, to: from, id });
-  };
-  const tab = (await openTabs(t, 1)).tabs[0]!;
-  const sent = tab.send("room", { payload: "secret", timerSeconds: 5 });
-  await tab.send("room", { payload: "plain" });
-  older.close();
-  end();
-  await sent;
-  const stored = await until(tab.outbox.bind(tab), () => true);
-  assert.deepEqual(stored.map((op) => [textOf(op), op.timerSeconds]), [["secret", 5]]);
 });

@@ -134,12 +134,12 @@ export class Blocks {
     const { users, version, history } = this.#stored;
     const { blocksVersion } = this.link;
     const restored = (users.length > 0 || version > 0) && history !== this.ledger.account.history;
-    return this.link.hasTerms() && blocksVersion !== undefined && (blocksVersion !== version || restored);
+    return blocksVersion !== undefined && (blocksVersion !== version || restored);
   }
 
   /** Lists the blocks if the cluster has others, or else sends the next changes. */
   request(mayWrite: boolean): void {
-    if (!this.link.hasTerms() || this.link.busy.has("blocks")) return;
+    if (this.link.busy.has("blocks")) return;
     if (this.isOutdated()) this.list("blocks");
     else if (mayWrite && !this.link.awaitsSync() && this.hasUnsent()) this.#send();
   }

@@ -1,7 +1,7 @@
 import { millisOf, num } from "../../encoding.js";
 import { withoutGap } from "../../message.js";
 import { Doubt, firstOf, timerOf } from "../../timeline.js";
-import type { Cursor, DialogThreads, ListCursorsRequest, ListCursorsResponse, Problem } from "../../wire.js";
+import type { Cursor, DialogThreads, ListCursorsRequest, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
 import { countStored, noReplies, setTally } from "../ledger/unread.js";
@@ -23,7 +23,7 @@ import { Roll } from "./roll.js";
  */
 const maxPreviews = 64;
 
-/** The fields of a request for previews. It names the bound of a gateway's answers: an older one would not. */
+/** The fields of a request for previews. It names the bound of a gateway's answers. */
 export const withPreviews = { with_previews: true, max_bytes: 256 << 10 };
 
 const sameJSON = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
@@ -71,7 +71,7 @@ export class Cursors {
     if (frozen(t)) return;
     if (this.ledger.isFeed(t.id)) {
       await this.stream.raiseFloor(t, num(c.first_seq_id));
-      if (isFarBehind(this.ledger, t, last) || (this.link.dialogs && this.link.live)) {
+      if (isFarBehind(this.ledger, t, last) || this.link.live) {
         t.announced = Math.max(t.announced, last);
       }
       return;
@@ -94,7 +94,7 @@ export class Cursors {
     // An answer that is older than what the device knows is asked for again.
     const behind = read < t.read || !!t.rewound || !!t.cleared;
     t.stale = t.overtaken || last < t.complete || (behind && !t.unackable);
-    t.stale ||= t.unseen && this.link.dialogs && this.hasPreviews();
+    t.stale ||= t.unseen && this.#previews > 0;
     await this.marks.takeMarks(t, read, floor);
     if (t.stale) return;
     // A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
@@ -108,7 +108,7 @@ export class Cursors {
       setTally(t, stored); // the cluster may have yet to trim or to redact
     } else {
       setTally(t, { unread, unreadMentions, nextMention: unreadMentions && nextMention });
-      // An older cluster tells of a trim below what the device has by nothing but this.
+      // The store has other entries than the cluster.
       if (comparable && stored.unread !== unread && !t.unackable) suspect(t);
     }
     t.counted = last;
@@ -156,11 +156,7 @@ export class Cursors {
       return;
     }
     t.stale = true;
-    if (t.role && t.overtaken) {
-      // The answer may be older than the join.
-      if (this.link.dialogs) this.link.relist();
-      return;
-    }
+    if (t.role && t.overtaken) return this.link.relist(); // the answer may be older than the join
     t.listed = false;
     t.threads &&= { ...t.threads, ...noReplies };
     if (!t.role) takeThreads(t); // only a dialog tells of threads, and nothing tells this user of a deletion
@@ -186,8 +182,8 @@ export class Cursors {
     this.ledger.storeAccount();
   }
 
-  /** Asks for fewer previews if they did not fit, and for none if a node does not know them. */
-  cursorsFailed(request: ListCursorsRequest, p?: Problem): void {
+  /** Asks for fewer previews if they did not fit. */
+  #cursorsFailed(request: ListCursorsRequest, p?: Problem): void {
     if (!request.with_previews || p?.title !== "INVALID_ARGUMENT") return this.link.pause(p);
     this.#previews = Math.floor(((request.timelines?.length ?? 0) + 2) / 4);
   }
@@ -195,7 +191,7 @@ export class Cursors {
   /** Asks for the counts that are stale. The first answer of a connection also tells the history. */
   askCursors(all: Tracked[]): void {
     let stale = all.slice(0, maxCursors);
-    const sorts = this.link.greeted && this.hasPreviews();
+    const sorts = this.link.greeted && this.#previews > 0;
     const previews = sorts && stale[0]!.unseen;
     if (sorts) stale = stale.filter((t) => t.unseen === previews); // the others come with the next request
     if (previews) stale = stale.slice(0, this.#previews);
@@ -203,9 +199,8 @@ export class Cursors {
     const isCurrent = askedOf(stale);
     const request = { reader: this.ledger.config.user, timelines: [...had.keys()], ...(previews && withPreviews) };
     this.link.ask("count", { list_cursors: request }, async ({ list_cursors: page, problem }) => {
-      if (!page) return this.cursorsFailed(request, problem);
+      if (!page) return this.#cursorsFailed(request, problem);
       this.resets.takeHistory(page.history);
-      this.learnVersion(page);
       this.link.greeted = true;
       for (const c of page.cursors ?? []) {
         if (isCurrent(c.timeline)) await this.#takeCursor(this.ledger.change(c.timeline)!, c, had.get(c.timeline!));
@@ -230,27 +225,13 @@ export class Cursors {
     const newest = c.preview.newest ? withoutGap(c.preview.newest) : undefined;
     const attributes = Object.keys(c.preview.attributes ?? {}).length > 0 ? c.preview.attributes : undefined;
     if (!sameJSON(t.attributes, attributes)) t.attributes = attributes;
-    if (this.ledger.account.terms || t.timerSeconds !== undefined) t.timerSeconds = timerOf(t);
+    t.timerSeconds = timerOf(t);
     t.unseen = t.overtaken || num(c.last_seq_id) < t.complete;
     if (t.unseen) return;
     t.previewed = num(c.last_seq_id);
-    // It may be that of a message which a restore has lost. With timers, a newer message may have gone instead.
-    if (t.dialog?.exists && newest && !this.ledger.account.terms) t.activityMillis = 0;
     t.activityMillis = Math.max(t.activityMillis, millisOf(newest?.server_time));
     if (!sameJSON(t.newest, newest)) t.newest = newest;
-    if (this.link.hasState || !this.link.dialogs) await this.stream.takeRole(t, c); // otherwise the inbox tells
-  }
-
-  /** Reports whether previews may be asked for. An older gateway ends a connection in JSON that does. */
-  hasPreviews(): boolean {
-    return this.link.modern && this.#previews > 0;
-  }
-
-  /** Looks for a field that came with previews and participants. */
-  learnVersion(page: ListCursorsResponse): void {
-    if (this.link.modern || num(page.cursors?.[0]?.first_seq_id) === 0) return;
-    this.link.modern = true;
-    this.link.listed = false; // what was listed so far has no previews
+    if (this.link.hasState) await this.stream.takeRole(t, c); // otherwise the inbox tells
   }
 }
 

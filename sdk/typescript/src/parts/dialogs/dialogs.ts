@@ -4,7 +4,7 @@
 import { pruned, wireLevels } from "../../dialog.js";
 import { compareText, millisOf, num, seqOf } from "../../encoding.js";
 import { outdated } from "../../operation.js";
-import { dialogsRetry, lacksDialogs, mayPass } from "../../problems.js";
+import { mayPass } from "../../problems.js";
 import { Doubt, notificationLevels, Priority, type Dialog } from "../../timeline.js";
 import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
 import type { Blocks } from "../blocks/blocks.js";
@@ -17,8 +17,8 @@ import { maySkip } from "../stream/behind.js";
 import { roleOf } from "../stream/participation.js";
 import type { Resets } from "../stream/resets.js";
 import { withPreviews, type Cursors } from "./cursors.js";
-import type { Fallback } from "./fallback.js";
 import { dropOutdated } from "./outdated.js";
+import { upgradeList } from "./upgrade.js";
 import type * as wire from "../../wire.js";
 
 /** The least milliseconds between two syncs. It lets changes come together. */
@@ -32,8 +32,6 @@ const inboxLife = 24 * 3_600_000;
 
 /** Listing is what a connection knows of dialogs. */
 interface Listing {
-  /** When a connection without dialogs tries them again, if ever. */
-  retryAt?: number;
   /** The next sync goes at syncAt or later. synced says that one has ended. */
   syncAt?: number;
   synced?: boolean;
@@ -57,7 +55,6 @@ export class Dialogs {
     private readonly outbox: Outbox,
     private readonly resets: Resets,
     private readonly cursors: Cursors,
-    private readonly fallback: Fallback,
   ) {}
 
   /** A sync of this connection has ended. */
@@ -67,20 +64,16 @@ export class Dialogs {
 
   /** Reports whether the list has every change that the connection has heard of. */
   isCurrent(): boolean {
-    const { greeted, listed, busy, dialogs, changed } = this.link;
-    return greeted && listed && !this.cursors.pageToken && !busy.has("count") && !(dialogs && changed);
+    const { greeted, listed, busy, changed } = this.link;
+    return greeted && listed && !this.cursors.pageToken && !busy.has("count") && !changed;
   }
 
   /** Decides how a new connection gets the list. */
   beginListing(): void {
-    const { dialogs } = this.link;
     this.cursors.reset();
-    let incomplete = !!this.ledger.account.forgotten?.length;
-    for (const t of this.ledger.timelines.values()) {
-      incomplete ||= t.listed && !t.dialog?.exists; // an older version may have written the store since
-      t.unseen ||= t.stale && dialogs;
-    }
-    if (incomplete || !dialogs) this.link.relist();
+    upgradeList(this.ledger, this.link);
+    for (const t of this.ledger.timelines.values()) t.unseen ||= t.stale;
+    if (this.ledger.account.forgotten?.length) this.link.relist();
     const { token, inboxMillis = 0 } = this.ledger.account;
     const probes = !token || Math.abs(this.ledger.now - inboxMillis) >= inboxLife;
     this.#listing = { probes, inboxAsked: probes, inboxFrom: this.#inbox.complete };
@@ -94,7 +87,7 @@ export class Dialogs {
 
   /** Sends the request whose answer tells the history. */
   greet(): void {
-    if (this.link.dialogs && !this.link.hasState) return this.#syncDialogs(greetingBytes);
+    if (!this.link.hasState) return this.#syncDialogs(greetingBytes);
     this.link.greeted = false;
     this.#listing.inboxAsked = true;
     this.cursors.askCursors([this.#inbox]);
@@ -102,7 +95,7 @@ export class Dialogs {
 
   /** Asks for what the backlog waits for: the next page of the state, and then the inbox's cursor if that is due. */
   prepare(): void {
-    if (!this.link.dialogs || this.link.busy.has("count")) return;
+    if (this.link.busy.has("count")) return;
     if (!this.link.hasState) return this.#syncDialogs(withPreviews.max_bytes);
     if (!this.#listing.probes || this.#inbox.probed) return;
     this.#inbox.unseen = false; // it has no preview
@@ -111,7 +104,7 @@ export class Dialogs {
 
   /** Reports whether a timeline is the inbox, and is not subscribed to yet because it may have to skip. */
   holdsInbox(t: Tracked): boolean {
-    return t === this.#inbox && this.link.dialogs && maySkip(this.ledger, t) &&
+    return t === this.#inbox && maySkip(this.ledger, t) &&
       (!this.link.hasState || (!!this.#listing.probes && !t.probed));
   }
 
@@ -123,17 +116,15 @@ export class Dialogs {
   /** Reports whether the inbox may be far behind by pushes, of which no dialog tells. */
   mayBeFlooded(): boolean {
     const { inboxFrom = 0 } = this.#listing;
-    if (!this.link.dialogs || this.link.live || this.#inbox.probed) return false;
+    if (this.link.live || this.#inbox.probed) return false;
     return maySkip(this.ledger, this.#inbox) && this.#isMany(this.#inbox.complete - inboxFrom);
   }
 
   /** Asks for the next part of the list, if one is due. */
   list(): void {
-    const { dialogs, changed } = this.link;
     const { inboxAsked, syncAt = 0 } = this.#listing;
     const ended = this.link.listed && !this.cursors.pageToken;
-    if (!dialogs) return this.#listWithoutDialogs();
-    if ((ended && !changed) || !this.link.hasWholeInbox()) return;
+    if ((ended && !this.link.changed) || !this.link.hasWholeInbox()) return;
     if (!this.ledger.account.token && !inboxAsked) this.greet();
     else if (ended && this.ledger.now < syncAt) this.ledger.wakeAt(syncAt);
     else this.#syncDialogs(withPreviews.max_bytes);
@@ -151,19 +142,17 @@ export class Dialogs {
       with_previews: true, max_bytes,
     };
     this.link.ask("count", { sync_dialogs: request }, ({ sync_dialogs: page, problem }) => {
-      if (!this.link.dialogs) return;
       if (page) return this.#takeSync(page, first);
-      if (lacksDialogs(problem) || !mayPass(problem)) return this.fallBack();
+      // That includes UPGRADE_INCOMPLETE, while a restored cluster reconciles its dialogs.
       this.link.listed &&= !first;
+      if (!mayPass(problem)) this.link.relist(); // the token may be the reason
       return this.link.pause(problem);
     });
   }
 
   async #takeSync(page: SyncDialogsResponse, first: boolean): Promise<void> {
-    this.link.modern = true;
     this.resets.takeHistory(page.history);
     this.link.hasState ||= this.#inbox.doubt === Doubt.Restored;
-    this.link.learnTerms(page.blocks_version !== undefined, !!this.cursors.pageToken);
     this.link.blocksVersion = num(page.blocks_version);
     if (page.from_start && this.ledger.account.token) {
       this.ledger.setToken();
@@ -184,7 +173,7 @@ export class Dialogs {
    */
   async #takePage(page: SyncDialogsResponse, first: boolean): Promise<void> {
     const early = !this.link.hasState || !this.#listing.inboxAsked; // the page may be ahead of the inbox
-    if (!this.link.listed || !this.link.dialogs) return;
+    if (!this.link.listed) return;
     if (page.from_start && (!first || (early && this.link.hasState))) return this.link.relist();
     this.#listing.repeats ||= page.from_start && early;
     if (page.from_start && !early) {
@@ -275,9 +264,7 @@ export class Dialogs {
     }
     if (d.hidden) t.hiddenTo = num(d.last_seq_id);
     // A hide that the device repeats changes nothing, so no later sync would tell.
-    if (!d.hidden && this.link.hasTerms() && t.dialog.hiddenBefore! > (t.revived ?? 0)) {
-      t.revived = t.dialog.hiddenBefore;
-    }
+    if (!d.hidden && t.dialog.hiddenBefore! > (t.revived ?? 0)) t.revived = t.dialog.hiddenBefore;
     if (num(d.last_seq_id) >= t.complete || t.doubt === Doubt.Restored) t.activityMillis = millisOf(d.active_at);
     if (frozen(t)) t.stale = t.unseen = true;
     else if (this.link.v2 && !t.left && t.complete === num(d.last_seq_id)) t.digest ||= lastDigest(d);
@@ -316,36 +303,9 @@ export class Dialogs {
   /** Takes the gateway's word that dialogs, or the user's grants, have changed. */
   takeDialogsChanged({ access }: DialogsChanged): void {
     this.link.resync();
-    this.#listing.retryAt &&= this.ledger.now;
     if (!access) return;
     this.link.grants++;
     this.ledger.endRefusals();
-  }
-
-  /** Goes on without dialogs for now. */
-  fallBack(): void {
-    this.link.learnTerms(false);
-    this.link.relist();
-    this.cursors.pageToken = "";
-    this.link.dialogs = this.link.changed = false;
-    this.#listing = { retryAt: this.ledger.now + dialogsRetry };
-  }
-
-  /** Asks for the next part of the list, or tries dialogs again, if either is due. */
-  #listWithoutDialogs(): void {
-    const { retryAt } = this.#listing;
-    if (!this.link.hasState && !this.link.hasWholeInbox()) return; // held joins and removals come first
-    if (!this.link.listed || this.cursors.pageToken) return this.fallback.listCursors();
-    if (!retryAt) return;
-    if (this.ledger.now < retryAt) return this.ledger.wakeAt(retryAt);
-    this.#listing.retryAt = this.ledger.now + dialogsRetry;
-    this.link.ask("count", { sync_dialogs: { user: this.ledger.config.user, max_bytes: 1 } }, (f) => {
-      if (!f.sync_dialogs) return;
-      this.link.relist();
-      this.link.dialogs = true;
-      this.link.changed = false;
-      this.#listing = {};
-    });
   }
 
   /** Holds the list back until the inbox has told of all joins since a restore, if leaveAgain needs that. */

@@ -8,7 +8,7 @@ import type { Tracked } from "./tracked.js";
 /** How many entries are in memory while they are weighed. */
 const page = 1024;
 
-/** Reports whether `bytes` is known. Older versions have not counted it. */
+/** Reports whether `bytes` is known. A stored timeline may lack that field. */
 export const isWeighed = (t: Timeline): boolean => !!t.bytes || t.intervals.length === 0;
 
 /** Returns the size of stored entries with their keys. */

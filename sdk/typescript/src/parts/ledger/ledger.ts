@@ -327,7 +327,7 @@ export class Ledger {
   #offerPreview(t: Tracked, m: Message): void {
     const [seq, had] = [seqOf(m), seqOf(t.newest)];
     if (t.hiddenAt && seq >= Math.max(had, t.hiddenAt) && seq > (t.hiddenTo ?? 0) && isAloud(m)) {
-      // Without terms, any reply may be collapsed.
+      // In a store without terms, any reply may be collapsed.
       if (!threadOf(m) || (this.account.terms && !t.threads)) t.revived = t.hiddenAt;
     }
     if (seq < had || (seq > had && !this.mayPreview(t, m))) return;

@@ -14,7 +14,7 @@ interface Shelf {
   intervals: Intervals;
 }
 
-/** TimelineRecord is a timeline in the store. An older version drops shelved, which voids the shelves. */
+/** TimelineRecord is a timeline in the store. Without shelved it has all its intervals, and no shelves. */
 export type TimelineRecord = Timeline & { shelved?: boolean };
 
 const numberOf = (list: Intervals, at: number): number => Math.floor(list[at]!.first / shelfSpan);

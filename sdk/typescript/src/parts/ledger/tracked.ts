@@ -48,9 +48,8 @@ interface Access {
   unsettable?: boolean;
   /** A refused subscription was tried again. */
   resubscribed: boolean;
-  /** The user's cursor was asked for, and whether the timeline is hidden. */
+  /** The user's cursor was asked for. */
   probed: boolean;
-  hiddenAsked: boolean;
   /** The conversation has left the list, and the inbox has not said why. */
   unaccounted: boolean;
   /** This connection has moved the read mark back. A receipt may be older than that. */
@@ -84,8 +83,7 @@ export const noRefusals = {
 
 /** The Access with which a connection and a participation begin. */
 export const noAccess: Readonly<Access> = {
-  ...noRefusals, subscribed: false, probed: false, hiddenAsked: false, unaccounted: false, movedBack: false,
-  lowers: false,
+  ...noRefusals, subscribed: false, probed: false, unaccounted: false, movedBack: false, lowers: false,
   heard: false, withoutReactions: false, unwatched: false, getsCounts: false, allowance: undefined,
 };
 

@@ -1,8 +1,8 @@
 import { num } from "../../encoding.js";
-import { defaultPause, dialogsRetry, lacksDialogs, mayHaveApplied, mayPass, notAttempted } from "../../problems.js";
+import { defaultPause, mayHaveApplied, mayPass, notAttempted } from "../../problems.js";
 import { historyOf } from "../../store.js";
 import type { Changes } from "../../timeline.js";
-import type { DeviceFrame, Dialog, DialogUpdate, GatewayFrame, Problem, Welcome } from "../../wire.js";
+import type { DeviceFrame, Dialog, DialogUpdate, GatewayFrame, Problem } from "../../wire.js";
 import { maxRemembered, type Ledger } from "../ledger/ledger.js";
 import { longAgo, suspect, type Tracked } from "../ledger/tracked.js";
 import { Progress, reportDelays, shiftOf } from "./progress.js";
@@ -44,15 +44,12 @@ export class Link {
   readonly ahead = new Map<string, Dialog | undefined>();
   /** The list was asked for. */
   listed = false;
-  /** The list comes by sync_dialogs, and changed asks for another sync. */
-  dialogs = false;
+  /** Asks for another sync. */
   changed = false;
   /** A sync has ended since the outcome of a change was last left open. */
   compared = false;
   /** The timelines whose `attempted` is in flight. */
   private attempting: string[] = [];
-  /** The gateway and the cluster know previews and participants. */
-  modern = false;
   /** A write was answered with the version of the participants, so their hash may be asked for. */
   hashes = false;
   /** The subscriptions that the device has given up. */
@@ -63,15 +60,8 @@ export class Link {
   outboxPausedUntil = longAgo;
   /** Counts the changes of the user's grants. */
   grants = 0;
-  /** That of the welcome. If the cluster does not know tags yet, it is asked again at tagsAt. */
-  knowsTags = false;
-  tagsAt = longAgo;
-  /** That of the welcome. acceptsWithheld is set by the first failure that needs it. */
-  knowsWithheld = false;
-  acceptsWithheld = false;
-  /** That of the welcome. toldOfTerms says that the account's terms are of this connection. */
-  knowsTerms = false;
-  private toldOfTerms = false;
+  /** It is set by the first failure that needs it. */
+  private acceptsWithheld = false;
   /** That of the last sync, until the blocks were listed. */
   blocksVersion: number | undefined = undefined;
   /** It is set by spread, and outlasts connections. */
@@ -80,69 +70,35 @@ export class Link {
   constructor(private readonly ledger: Ledger) {}
 
   /** Begins a connection, and forgets the last one. */
-  connect(welcome: Welcome, v2: boolean): void {
+  connect(v2: boolean): void {
     Object.assign(this, new Link(this.ledger));
     this.up = true;
     this.v2 = v2;
     this.reportWithin(reportDelays.awaited); // an earlier connection may have left marks
-    this.knowsWithheld = !!welcome.knows_withheld;
-    this.dialogs = !!welcome.knows_dialogs;
-    this.knowsTerms = !!welcome.knows_terms;
-    if (!this.knowsTerms) this.learnTerms(false);
-    this.#learnTags(!!welcome.knows_tags);
-  }
-
-  /** Reports whether the fields and requests of timers, collapsed threads, levels and blocks may be sent. */
-  hasTerms(): boolean {
-    return this.up && !!this.ledger.account.terms;
   }
 
   /** Reports whether the device may do without the entries that it does not need. */
   catchesUp(): boolean {
-    return this.v2 && this.hasTerms();
-  }
-
-  /** Reports whether the first sync may yet allow them. */
-  awaitsTerms(): boolean {
-    return this.dialogs && !this.toldOfTerms && !this.ledger.account.terms;
-  }
-
-  /** Notes whether the cluster knows them. What the device has stored before lacks them. */
-  learnTerms(clusterKnows: boolean, paging = false): void {
-    const { account } = this.ledger;
-    const knows = clusterKnows && this.knowsTerms;
-    this.toldOfTerms = true;
-    if (!!account.terms === knows) return;
-    account.terms = knows;
-    this.ledger.storeAccount();
-    if (!knows) return;
-    if (account.token || paging) this.relist();
-    for (const t of this.ledger.timelines.values()) {
-      if (t.intervals.length === 0 || t.timerSeconds !== undefined || this.ledger.isFeed(t.id)) continue;
-      this.ledger.change(t.id)!.termless = t.complete;
-      t.unsummed = t.intervals;
-      t.views.void = [];
-    }
+    return this.up && this.v2;
   }
 
   /**
    * Reports whether marks, settings, follows, blocks and leaves wait. They have no id, so the cluster would apply a
-   * repeat anew. A sync shows whether anything has come since, if the cluster has terms.
+   * repeat anew. A sync shows whether anything has come since.
    */
   awaitsSync(): boolean {
-    return this.hasTerms() && this.dialogs && !this.compared;
+    return !this.compared;
   }
 
   /** Asks for another sync if such a change may have been applied in spite of a failure. */
   doubtOutcome(p?: Problem): void {
-    if (!mayHaveApplied(p) || !this.hasTerms()) return;
+    if (!mayHaveApplied(p)) return;
     this.compared = false;
     this.resync();
   }
 
   /** Stores what the next request of the kind "ack read" changes. The step has settled its timelines by then. */
   attempt(t: Tracked, changes: Changes): void {
-    if (!this.hasTerms()) return;
     t.attempted = changes;
     this.attempting.push(t.id);
     this.ledger.save(t);
@@ -193,9 +149,7 @@ export class Link {
     const request = { user: this.ledger.config.user, partial_success: true, updates: [{ timeline, ...update }] };
     this.ask("ack read", { update_dialogs: request }, async ({ update_dialogs: answer, problem: p }) => {
       const reason = p?.title ?? answer?.failed?.[0]?.error?.reason;
-      if (lacksDialogs(p)) {
-        this.tagsAt = this.ledger.now + dialogsRetry;
-      } else if (!answer && mayPass(p)) {
+      if (!answer && mayPass(p)) {
         this.pauseOutbox(p);
       } else if (t.turn === turn) {
         this.ledger.change(timeline);
@@ -247,7 +201,7 @@ export class Link {
   /** Holds all requests back after a failure, unless it is cured by accepting withheld messages. */
   pause(p?: Problem): void {
     if (p?.title === notAttempted && p.retry_after_millis === undefined) return; // the earlier failure decides
-    if (p?.title === "WITHHELD" && this.knowsWithheld && !this.acceptsWithheld) {
+    if (p?.title === "WITHHELD" && !this.acceptsWithheld) {
       this.acceptsWithheld = true;
       return;
     }
@@ -303,28 +257,9 @@ export class Link {
     this.ledger.storeAccount();
   }
 
-  /** Follows a sign that the list has changed. With dialogs, the gateway says so itself. */
-  doubtCursors(): void {
-    this.listed &&= this.dialogs;
-  }
-
   /** Gives up a subscription. The timeline gets a new one if it needs one. */
   unfollow(t: Tracked): void {
     if (t.subscribed && this.up) this.unfollowed.push(t.id);
     t.subscribed = false;
-  }
-
-  /** Reports whether the requests about tags may be sent now. */
-  hasTags(): boolean {
-    return this.up && this.knowsTags && this.ledger.now >= this.tagsAt;
-  }
-
-  /** Takes a welcome. A list that an older device or gateway has brought lacks the mentions. */
-  #learnTags(knows: boolean): void {
-    this.knowsTags = knows;
-    if (!!this.ledger.account.mentions === knows) return;
-    this.ledger.account.mentions = knows;
-    this.ledger.storeAccount();
-    if (knows) this.relist();
   }
 }

@@ -70,19 +70,16 @@ export class Marks {
     this.#raiseRead(t, seq);
   }
 
-  /**
-   * Reports whether the user's marks wait for a sync. It tells if the cluster has one for the main line, and if another
-   * device has moved them back.
-   */
+  /** Reports whether the user's marks wait for a sync. It tells if another device has moved them back. */
   holdsRead(t: Tracked): boolean {
-    return (!!t.mainOnly && this.link.awaitsTerms()) || (hasUnsentMarks(t) && this.link.awaitsSync());
+    return hasUnsentMarks(t) && this.link.awaitsSync();
   }
 
   /** Returns the read marks that the cluster lacks, which are now due to be sent. */
   readMarks(t: Tracked): AckItem {
     t.freshRead = false;
     const read = t.read > t.readAcked ? t.read : 0;
-    const all = Math.max(t.unsentRead ?? 0, t.mainOnly && this.link.hasTerms() ? 0 : read);
+    const all = Math.max(t.unsentRead ?? 0, t.mainOnly ? 0 : read);
     return { ...(all > 0 && { read_seq_id: String(all) }), ...(read > all && { main_read_seq_id: String(read) }) };
   }
 
@@ -123,7 +120,7 @@ export class Marks {
    * after one is refused, or without authentication gives the user a new dialog.
    */
   clearsByUpdate(t: Tracked): boolean {
-    return !!(t.cleared ?? t.hiding) && (!!t.left || (!!t.role && !t.rewound && this.link.hasTerms()));
+    return !!(t.cleared ?? t.hiding) && (!!t.left || (!!t.role && !t.rewound));
   }
 
   /** Sends that update. */
@@ -164,7 +161,6 @@ export class Marks {
         t.overtaken = true;
       }
       if (t) await this.takeMarks(t, read, num(receipt.floor_seq_id));
-      else this.link.doubtCursors(); // the user has joined
     }
     this.ledger.emit({ kind: "news", frame });
   }
@@ -209,7 +205,7 @@ export class Marks {
   /** Takes the cluster's verdict on a mark. */
   answered(kind: AckKind, { t, turn, item, rewind = false }: SentMark, failed?: TimelineError[]): void {
     const failure = failed?.find(({ timeline }) => timeline === t.id);
-    if (kind !== "ack stored" && this.link.dialogs && !failure) this.#marked(t.id);
+    if (kind !== "ack stored" && !failure) this.#marked(t.id);
     if (t.turn !== turn) return;
     this.ledger.change(t.id);
     if (failure) {
@@ -217,7 +213,7 @@ export class Marks {
       if (failure.error?.reason !== "PERMISSION_DENIED") suspect(t);
     } else if (!t.unackable) {
       acked(t, kind, item, rewind);
-      if (rewind && this.link.hasTerms()) this.#countRewind(t);
+      if (rewind) this.#countRewind(t);
       const passesReplies = t.threads?.unread && (item.read_seq_id ?? item.floor_seq_id);
       if (kind === "ack read" && t.threads && (rewind || passesReplies)) this.link.resync();
     }

@@ -83,8 +83,7 @@ export class Reports {
 
   /** Reports whether a count, a setting or a sync waits for the confirmation of a timeline's read mark. */
   #holdsUp(t: Tracked): boolean {
-    const mayHaveDialog = this.link.dialogs && this.ledger.mayHaveDialog(t.id);
-    const changesDialog = mayHaveDialog && (!t.dialog?.exists || !!t.dialog.markedUnread);
+    const changesDialog = this.ledger.mayHaveDialog(t.id) && (!t.dialog?.exists || !!t.dialog.markedUnread);
     return this.carriesRead(t) && (t.stale || !!t.unsent || changesDialog || !!(t.unsentRead && t.threads?.unread));
   }
 

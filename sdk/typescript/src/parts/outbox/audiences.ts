@@ -59,7 +59,6 @@ export class Audiences {
 
   /** Reports whether the participants are to be listed. An answer that is yet to come may spare that. */
   needsAudience(t: Tracked): boolean {
-    if (!this.link.modern) return false;
     if (hasAudience(t) && t.audience?.outdated && !t.audience.tooMany && !this.#writing.has(t)) return true;
     return this.outbox.operations.some((op) => op.timeline === t.id && awaitsAudience(op));
   }

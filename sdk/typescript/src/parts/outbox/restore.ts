@@ -30,7 +30,7 @@ export class Restore {
     for (const m of stored) if (!m.revises) await loss.takeMessage(m);
     for (const op of this.outbox.operations) {
       if (op.timeline !== t.id || op.adrift) continue;
-      await nameTarget(this.ledger, t, op); // an older version may have queued it
+      await nameTarget(this.ledger, t, op); // a stored operation may lack targetId
       if (op.target > 0 && op.state !== "sending" && op.state !== "sent") await loss.adapt(op);
     }
     for (const op of loss.writes) {

@@ -1,8 +1,7 @@
 import { num, seqOf, sizeOf, utf8 } from "../../encoding.js";
 import { awaitsAudience, conflict, diverged, participantsChanged, waits, writes } from "../../operation.js";
-import { lacksDialogs, mayHaveApplied, mayPass } from "../../problems.js";
+import { mayHaveApplied, mayPass } from "../../problems.js";
 import { historyOf } from "../../store.js";
-import { reactionOf, tagsOf } from "../../tags.js";
 import { withTerms } from "../../terms.js";
 import { Doubt, type Operation } from "../../timeline.js";
 import type { AppendRequest, DeviceFrame, GatewayFrame, Message, Problem } from "../../wire.js";
@@ -11,7 +10,7 @@ import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
 import type { Audiences } from "./audiences.js";
 import type { Outbox } from "./outbox.js";
-import { expiryIn, fixExpiry, isTimed, timerFields } from "./timers.js";
+import { expiryIn, fixExpiry, timerFields } from "./timers.js";
 
 // A gateway takes 32 requests, or 64 in version 2, and 1 MiB of them. One operation may be larger than maxSendingBytes.
 const maxSending = 8;
@@ -68,9 +67,7 @@ export class Sender {
       const last = sending.filter((other) => other.timeline === t.id).at(-1);
       if (!this.#mayFollow(op, last) || !ready(t, op)) {
         blocked.add(t);
-      } else if (this.#isUnsupported(op)) {
-        this.outbox.end(op, "UNSUPPORTED");
-      } else if (awaitsAudience(op) && (t.left || t.refused || !this.link.modern)) {
+      } else if (awaitsAudience(op) && (t.left || t.refused)) {
         this.outbox.end(op, participantsChanged); // nobody would list them
       } else if (awaitsAudience(op) || (op.adrift && this.#awaitsTarget(op)) || this.#awaitsParticipation(op)) {
         blocked.add(t);
@@ -98,12 +95,6 @@ export class Sender {
   /** A leave means one participation, and its request cannot say which. The inbox and the list tell if that lasts. */
   #awaitsParticipation(op: Operation): boolean {
     return op.kind === "leave" && (!this.link.hasWholeInbox() || this.link.awaitsSync());
-  }
-
-  /** An older gateway would end each connection at a leave, and an older cluster would never count a reaction. */
-  #isUnsupported(op: Operation): boolean {
-    if (!this.link.knowsTerms && op.kind === "append" && isTimed(op)) return true;
-    return (op.kind === "leave" && !this.link.modern) || (!this.link.knowsTags && !!reactionOf(op));
   }
 
   #hasRoom(sending: Operation[], op: Operation): boolean {
@@ -139,7 +130,7 @@ export class Sender {
     const content = { type: op.type, payload: op.payload, attributes: op.attributes };
     if (op.kind === "append") {
       const time = op.clientTime && { client_time: op.clientTime };
-      const timer = timerFields(op, this.link.hasTerms());
+      const timer = timerFields(op);
       return { append: { ...about, ...content, ...time, ...timer, fan_out: { recipients: true } } };
     }
     const change = op.kind === "edit" ? { content } : { redact: true };
@@ -151,7 +142,6 @@ export class Sender {
     const { append, revise, set_participants, problem: p } = f;
     if (op.state !== "sending") return; // its echo came first
     const seq = seqOf(append ?? revise);
-    const needsUpgrade = lacksDialogs(p) && (tagsOf(op).length > 0 || isTimed(op)); // that would take too long
     if (set_participants) {
       this.ledger.setQuit(op.timeline, true);
       this.outbox.finish(op);
@@ -168,7 +158,7 @@ export class Sender {
       op.attempts--;
       this.link.recover(p);
       this.outbox.requeue(op);
-    } else if (mayPass(p) && !needsUpgrade) {
+    } else if (mayPass(p)) {
       op.maybe ||= !p || mayHaveApplied(p);
       if (op.kind === "leave") this.link.doubtOutcome(p);
       this.link.pauseOutbox(p);

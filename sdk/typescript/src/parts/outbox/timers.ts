@@ -17,9 +17,8 @@ export function giveTimer(t: Tracked, op: Prepared): void {
 }
 
 /** Returns the terms of an operation for its request. */
-export function timerFields(op: Operation, hasTerms: boolean): AppendRequest {
-  if (op.expiresAt) return { expires_at: op.expiresAt };
-  return op.timerSeconds || hasTerms ? { timer_seconds: op.timerSeconds } : {};
+export function timerFields(op: Operation): AppendRequest {
+  return op.expiresAt ? { expires_at: op.expiresAt } : { timer_seconds: op.timerSeconds };
 }
 
 /** Notes when the cluster has a message expire, if ever. */

@@ -198,6 +198,5 @@ function restoreFloor(t: Tracked, equal: number, first: number): void {
   } else {
     t.clearedTo = undefined;
   }
-  t.hiddenAsked = false;
   if (!t.hiding) t.hiddenAt = undefined;
 }

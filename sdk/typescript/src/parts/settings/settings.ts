@@ -4,7 +4,7 @@ import {
   alters, applied, combine, noMute, pruned, sameMute, unsentRest, wireLevels, type Setting,
 } from "../../dialog.js";
 import { compareText, seqOf } from "../../encoding.js";
-import { lacksDialogs, mayPass } from "../../problems.js";
+import { mayPass } from "../../problems.js";
 import { firstOf, type Dialog, type DialogUpdate } from "../../timeline.js";
 import { check, checkText } from "../../validate.js";
 import type { Dialogs } from "../dialogs/dialogs.js";
@@ -102,15 +102,14 @@ export class Settings {
     if (JSON.stringify(shown) !== JSON.stringify(t.dialogAttributes)) t.dialogAttributes = shown;
     t.listed ||= this.ledger.isSynced(t) && !t.left;
     const hiddenAt = Math.max(t.hiddenAt ?? 0, hiddenBefore);
-    // An older cluster does not remember whether a trim has taken a message away.
+    // A store without terms does not say whether a trim has taken a message away.
     const lasts = hiddenAt > (t.revived ?? 0) && (hiddenAt >= firstOf(t) || this.ledger.account.terms);
     t.hidden = (lasts && seqOf(t.newest) <= (t.hiddenTo ?? 0) && t.unread === 0) || undefined;
   }
 
   /** Holds settings back behind what the user did earlier and would undo them: a mark ends a reminder. */
   mayUpdate(t: Tracked): boolean {
-    if (this.link.awaitsSync() || (t.unsent?.notificationLevel && this.link.awaitsTerms())) return false;
-    return this.link.dialogs && !t.unsettable && !hasUnsentMarks(t) && !this.outbox.queuedMute(t);
+    return !this.link.awaitsSync() && !t.unsettable && !hasUnsentMarks(t) && !this.outbox.queuedMute(t);
   }
 
   /** Sends what the user has changed. */
@@ -118,21 +117,15 @@ export class Settings {
     const sent = timelines.slice(0, maxUpdates).map((t) => [t, t.unsent!] as const);
     for (const [t, settings] of sent) this.link.attempt(t, { settings });
     const isCurrent = askedOf(timelines);
-    const terms = this.link.hasTerms();
     const request = {
-      user: this.ledger.config.user, partial_success: true, updates: sent.map(([t, u]) => updateOf(t.id, u, terms)),
+      user: this.ledger.config.user, partial_success: true, updates: sent.map(([t, u]) => updateOf(t.id, u)),
     };
     this.link.ask("ack read", { update_dialogs: request }, ({ update_dialogs: answer, problem }) => {
-      if (lacksDialogs(problem)) return this.dialogs.fallBack();
       if (!answer && mayPass(problem)) return this.link.pauseOutbox(problem);
       for (const [t, u] of sent) {
         const reason = problem?.title ?? answer?.failed?.find((item) => item.timeline === t.id)?.error?.reason;
         if (this.ledger.change(t.id) !== t || (reason && !isCurrent(t.id))) continue;
         this.#updated(t, u, reason);
-        if (reason || terms || !u.notificationLevel) continue;
-        // A plain mute is the nearest that this cluster has.
-        t.dialog = pruned({ ...t.dialog, notificationLevel: undefined });
-        this.ledger.emit({ kind: "refused", timeline: t.id, reason: "UNSUPPORTED" });
       }
     });
   }
@@ -150,7 +143,7 @@ export class Settings {
 
   /** Takes the answer to an update. It has no reason if the cluster has applied it. */
   #updated(t: Tracked, sent: DialogUpdate, reason?: string): void {
-    if (!reason && this.link.hasTerms() && alters(t.dialog, sent)) this.#countOwn(t, sent);
+    if (!reason && alters(t.dialog, sent)) this.#countOwn(t, sent);
     if (reason) this.ledger.emit({ kind: "refused", timeline: t.id, reason });
     else t.dialog = applied(t.dialog, sent);
     if (!reason && sent.mutedUntilMillis) {
@@ -167,8 +160,8 @@ export class Settings {
   }
 }
 
-function updateOf(timeline: string, u: DialogUpdate, withLevel = false): wire.DialogUpdate {
-  const level = withLevel && u.notificationLevel && wireLevels[u.notificationLevel];
+function updateOf(timeline: string, u: DialogUpdate): wire.DialogUpdate {
+  const level = u.notificationLevel && wireLevels[u.notificationLevel];
   return {
     ...(level ? { notification_level: level } : { muted: u.muted }),
     timeline, pinned: u.pinned, marked_unread: u.markedUnread,

@@ -104,7 +104,7 @@ export class Space {
   /** Returns the stored entries that nobody uses. */
   #spare(t: Tracked): Intervals {
     if (this.objection(t)) return [];
-    const selects = this.link.hasTags() && !this.ledger.isFeed(t.id);
+    const selects = this.link.up && !this.ledger.isFeed(t.id);
     const shown = this.#shown.filter((w) => w.timeline === t.id).flatMap((w) => (selects && w.tagged) || [w.read]);
     return shown.reduce(without, within(t.intervals, span(1, Math.min(this.#lastSpare(t), this.#lastSeen(t)))));
   }
@@ -143,6 +143,8 @@ export class Space {
         this.ledger.change(t.id)!.bytes = await weigh(this.ledger.store, t.id, t.intervals);
         return this.ledger.wakeAt(this.ledger.now);
       }
+      // Only a step that does not change it can weigh it.
+      if (t.saved && !isWeighed(t.saved) && !isWeighed(t)) this.ledger.wakeAt(this.ledger.now);
       total += t.bytes ?? 0;
     }
     const excess = total - 0.9 * budget;

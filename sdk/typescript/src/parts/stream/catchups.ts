@@ -74,7 +74,6 @@ export class CatchUps {
   /** Has a timeline that is far behind go on at its end, unless the cluster can tell what that would miss. */
   async skipBlindly(t: Tracked): Promise<void> {
     if (t.left || !this.link.up || this.link.catchesUp()) return;
-    if (this.link.v2 && !this.link.greeted && this.link.awaitsTerms()) return; // the greeting may allow catching up
     if (!isFarBehind(this.ledger, t, t.announced)) return;
     this.ledger.emit({ kind: "skipped", timeline: t.id, from: t.complete + 1, to: t.announced });
     if (t.id === this.ledger.inbox) {

@@ -42,14 +42,11 @@ export class Holes {
 
   constructor(private readonly ledger: Ledger, private readonly link: Link) {}
 
-  /**
-   * Reports whether the state of a timeline may be older than the connection. Without dialogs the device has to ask for
-   * the cursor, and waits only where it can do that.
-   */
+  /** Reports whether the state of a timeline may be older than the connection. */
   #awaitsDialog(id: string): boolean {
     const t = this.ledger.timelines.get(id);
     if (this.link.hasState || !this.ledger.mayHaveDialog(id)) return false;
-    return !t || t.left || t.refused || t.joinedMillis ? this.link.dialogs : !t.probed;
+    return !t || !!t.left || t.refused || !!t.joinedMillis || !t.probed;
   }
 
   /**
@@ -60,17 +57,14 @@ export class Holes {
     let id: string | undefined = t.id;
     if (this.ledger.refersToConversation(m)) id = m.source!.timeline;
     else if (this.ledger.isParticipation(m)) id = m.attributes?.timeline;
-    const unknown = awaitsSource(this.ledger, m);
-    if (!unknown && (!id || !this.#awaitsDialog(id))) return false;
-    if (!unknown && !this.link.dialogs && !this.ledger.timelines.get(id!)!.stale) this.ledger.change(id)!.stale = true;
+    if (!awaitsSource(this.ledger, m) && (!id || !this.#awaitsDialog(id))) return false;
     if (!this.held.includes(t)) this.held.push(t);
     return true;
   }
 
   /** Reports whether a timeline is not pulled yet, because its entries would have to wait. */
   holds(t: Tracked): boolean {
-    return this.held.includes(t) || this.#awaitsDialog(t.id) ||
-      (t.id === this.ledger.inbox && this.link.dialogs && !this.link.hasState);
+    return this.held.includes(t) || this.#awaitsDialog(t.id) || (t.id === this.ledger.inbox && !this.link.hasState);
   }
 
   /**

@@ -41,7 +41,6 @@ export class Resets {
       t.returned = true;
       t.audience = { ...t.audience, exists: true }; // the role comes later
     }
-    if (t.left && !t.hiding && !this.link.dialogs) t.hiddenAt = t.revived = undefined; // the hidden reader tells
     if (t.dropped) t.floor = 1; // the cursor tells the floor
     t.dropped = undefined;
     t.left = undefined;
@@ -94,7 +93,7 @@ export class Resets {
       this.audiences.doubtAudiences();
       this.outbox.resendSent();
       this.ledger.account.restored = !!this.ledger.account.quit?.length || undefined;
-      if (this.ledger.account.restored || this.link.dialogs) this.link.relist();
+      this.link.relist();
     }
     this.ledger.account.history = history;
     this.ledger.storeAccount();

@@ -36,7 +36,7 @@ export class Revisions {
     // A redaction that did not wait has the time of its inbox entry until its own entry comes.
     const known = num(old.revision?.revision) === num(about.revision);
     if (known && sameTime(old.revision?.time, entry.server_time)) return;
-    let revised = withTerms(withContent(old, entry), entry); // a store of an older version lacks the terms
+    let revised = withTerms(withContent(old, entry), entry); // the messages up to termless lack them
     revised.revision = {
       revision: about.revision, time: entry.server_time, seq_id: entry.seq_id, redacted: !!about.redacted,
       original_content_hash: await contentHash(old), ...(about.expired && { expired: true }),

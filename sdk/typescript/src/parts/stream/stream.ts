@@ -1,4 +1,3 @@
-import { applied, muteOf } from "../../dialog.js";
 import { follows } from "../../digest.js";
 import { millisOf, num, seqOf, userOf } from "../../encoding.js";
 import { find, span, union, without, type Intervals } from "../../intervals.js";
@@ -49,7 +48,6 @@ export class Stream {
   head(t: Tracked, last: number): void {
     t.heard = true;
     t.announced = Math.max(t.announced, last);
-    if (t.id === this.ledger.inbox) this.link.doubtCursors(); // receipts were left out too
   }
 
   async caughtUp(t: Tracked, last: number): Promise<void> {
@@ -131,7 +129,6 @@ export class Stream {
     this.gaps.cross(t, seqOf(m) - 1, previous);
     if (!derived && this.ledger.acknowledges(t.id)) this.#noteProgress(t, m); // a derived one has counted in the inbox
     t.complete = seqOf(m);
-    if (!this.link.knowsTerms && t.timerSeconds !== undefined) t.termless = t.complete;
     t.digest = m.digest ?? "";
     await this.ledger.put(t, m);
     if (this.ledger.isWithheld(m)) return this.outbox.echo(t, m);
@@ -141,7 +138,6 @@ export class Stream {
     await this.outbox.echo(t, m);
     if (!(await this.takeEffect(t, m))) return;
     await this.restore.recallAgain(t, m);
-    this.takeMutes([m]);
     const source = this.ledger.timelines.get(m.source?.timeline ?? "");
     // It has a count, but does not get its messages out of the inbox.
     if (source?.listed && !source.subscribed) this.link.resync();
@@ -266,7 +262,7 @@ export class Stream {
       await this.depart(t, (t.dialog?.joinedMillis ?? 0) > at); // the list may have told of a later join
       t.leftAt = seqOf(m);
       takeLacks(t, m.attributes);
-      if (lifetime || this.ledger.account.terms) takeLifetime(t, lifetime); // an older cluster never tells it
+      takeLifetime(t, lifetime);
       await this.#takeCleared(t, m);
     } else if (event === "retention") {
       if (t?.left) takeLifetime(t, lifetime);
@@ -338,8 +334,6 @@ export class Stream {
     t.leftAt = undefined;
     t.listed = false;
     t.role = undefined;
-    // An older cluster forgets them with the participant.
-    if (!this.link.hasTerms() && !this.link.awaitsTerms()) t.cleared = t.hiding = t.clearedTo = undefined;
     // The threads of a later join stay, because no sync would repeat them.
     if (!mayBeBack || !t.dialog?.exists) t.threads &&= { ...t.threads, ...noReplies };
     t.audience = undefined; // the user's own removal has changed them
@@ -398,14 +392,5 @@ export class Stream {
       await this.raiseFloor(t, Math.max(reachOf(t), seqOf(t.newest)) + 1);
     }
     if (t.left || !open) t.unreached = undefined;
-  }
-
-  /** Takes the newest setting among some messages for each conversation. */
-  takeMutes(messages: Message[]): void {
-    if (this.link.dialogs) return;
-    for (const [t, m] of new Map(messages.map((m) => [this.ledger.mutedBy(m), m]))) {
-      // A setting does not say when its mute ends.
-      if (t && muteOf(m).muted !== !!t.dialog?.muted) this.ledger.change(t.id)!.dialog = applied(t.dialog, muteOf(m));
-    }
   }
 }

@@ -1,6 +1,5 @@
 import { num, seqOf } from "../../encoding.js";
 import { find, only, span, union, without, type Intervals } from "../../intervals.js";
-import { dialogsRetry, lacksDialogs } from "../../problems.js";
 import { reactionOf } from "../../tags.js";
 import type { DeviceFrame, GatewayFrame, Reacted, ReadResponse } from "../../wire.js";
 import { pullMessages } from "../fetch/pulls.js";
@@ -34,9 +33,9 @@ export class Pages {
     private readonly stream: Stream,
   ) {}
 
-  /** Has whole intervals pulled where nobody can select from them. */
+  /** Has whole intervals of a feed pulled, because the cluster does not select from those. */
   pullPages(t: Tracked): void {
-    if (!this.link.hasTags() || this.ledger.isFeed(t.id)) for (const page of t.views.pages.splice(0)) want(t, page);
+    if (this.ledger.isFeed(t.id)) for (const page of t.views.pages.splice(0)) want(t, page);
   }
 
   /** Sends the first request that a view waits for. */
@@ -62,8 +61,7 @@ export class Pages {
       const last = num((f.read?.timeline ?? f.count_tags)?.last_seq_id);
       if (t.turn !== turn || frozen(this.ledger.change(t.id)!)) return;
       if (p?.title === "PERMISSION_DENIED" && (await this.stream.concludeRemoval(t))) return;
-      if (lacksDialogs(p)) this.link.tagsAt = this.ledger.now + dialogsRetry;
-      else if (p ? p.title === "TIMELINE_NOT_FOUND" : last < complete) suspect(t);
+      if (p ? p.title === "TIMELINE_NOT_FOUND" : last < complete) suspect(t);
       else if (!p || (frame.read && isOfArchive(p.title))) await take(f);
       else t.refused = this.link.failedFor(t, p);
     });
@@ -75,7 +73,7 @@ export class Pages {
       ...(p.forward ? { from_seq_id: String(p.first) } : { before_seq_id: String(p.last + 1) }),
       limit: Math.min(p.last + 1 - p.first, pullMessages), with_summaries: true, with_previous_digests: true,
       without_reactions: !p.tag, without_replies: p.withoutReplies, tags: p.tag ? [p.tag] : [],
-      without_expired: this.link.hasTerms() || undefined,
+      without_expired: true,
     };
     t.views.unrevised = [p.forward ? span(p.first, t.complete) : span(1, p.last)]; // later entries are the stream's
     t.views.replied = [];

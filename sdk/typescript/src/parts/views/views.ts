@@ -87,10 +87,9 @@ export class Views {
       ...(around > 0 && { newer: newer.more }),
       ...(blocked.length > 0 && { blocked }),
     };
-    // Without tags, pageSize needs their number.
-    if (this.link.hasTags()) t.views.void = [...older.reactions, ...newer.reactions].reduce(union, t.views.void);
+    t.views.void = [...older.reactions, ...newer.reactions].reduce(union, t.views.void);
     const unsure = takeVoid(t, newer.void.reduce(union, older.void));
-    if (unsure > 0 && pages.length === 0 && this.#canSelect(t) && this.link.hasTerms()) {
+    if (unsure > 0 && pages.length === 0 && this.#canSelect(t)) {
       pages.push({ ...v, ...span(Math.max(floor, unsure - maxPassed), unsure) });
     }
     const pauses = !!t.withheld.until && this.ledger.isFeed(t.id); // an inbox has a hole for each withheld entry
@@ -115,7 +114,7 @@ export class Views {
 
   /** Returns the last SeqId that a view can show. The stream still brings each entry once and in order. */
   #endOf(t: Tracked, v: View): number {
-    if (v.around || v.tag || (this.link.up && !this.link.hasTags())) return t.complete;
+    if (v.around || v.tag) return t.complete;
     return this.#canSelect(t) && !t.allowance && t.announced > t.complete + maxAwaited ? t.announced : reachOf(t);
   }
 
@@ -139,16 +138,16 @@ export class Views {
 
   /** Reports whether the cluster answers with pages that leave entries out. */
   #canSelect(t: Tracked): boolean {
-    return this.link.hasTags() && !t.left && !t.refused && !this.ledger.isFeed(t.id);
+    return this.link.up && !t.left && !t.refused && !this.ledger.isFeed(t.id);
   }
 
   #patience(t: Tracked, v: View): number {
     return v.tag && this.#canSelect(t) ? maxPassed : Infinity;
   }
 
-  /** Grows with the entries that did not count. A cluster with tags leaves out most of what was passed. */
-  #pageSize({ lacks, passed, uncounted }: Finding): number {
-    return Math.max(lacks, this.link.hasTags() ? uncounted : passed);
+  /** Grows with the entries that did not count. */
+  #pageSize({ lacks, uncounted }: Finding): number {
+    return Math.max(lacks, uncounted);
   }
 
   /** Gives a window its counts, and returns the outdated ones that no view has wished for yet. */
