@@ -267,7 +267,7 @@ test("messages disappear, also from a device that is offline", async (t) => {
   await ida.send("This one stays");
   for (const pane of [ida, jo]) await pane.has("Hello", "The door code is 4711", "This one stays");
 
-  await cluster.run("update", conversation, "--set", "tidemark.lifetime=1");
+  await cluster.run("update", conversation, "--lifetime", "1s", "--yes");
   await eventually(stored("door code"), false);
   for (const pane of [ida, jo]) await eventually(hasCode(pane), false);
 });
