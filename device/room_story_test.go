@@ -68,6 +68,16 @@ var roomStories = map[string]func(*world){
 		w.told("arrived room/1 1 m1 text-m1", "revised room/1 1 text-m1 to")
 		w.storesText("text-m1", false)
 	},
+	"a-removal-shows-that-a-room-was-a-conversation": func(w *world) {
+		w.join("room/1", "writer", 1)
+		w.settle()
+		w.do(input{Do: "forget", Timeline: "room/1"})
+		w.disconnect()
+		w.write("room/1", "bob", 1)
+		w.cluster.dismiss("room/1", "removed")
+		w.settle()
+		w.told("arrived room/1 1 m1 text-m1")
+	},
 	"a-catch-up-waits-for-unknown-sources": func(w *world) {
 		w.script.MaxBehind, w.config.MaxBehind = 4, 4
 		w.version2 = true

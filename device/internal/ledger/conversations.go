@@ -39,7 +39,11 @@ func (l *Ledger) RefersToConversation(m *pb.Message) bool {
 }
 
 // AwaitsSource reports whether only the cluster can tell if an entry is a push. UnknownSources then has its source.
+// An entry about a participation answers that too, even if the user has since been removed and has no cursor.
 func (l *Ledger) AwaitsSource(m *pb.Message) bool {
+	if id := m.GetAttributes()["timeline"]; l.IsParticipation(m) && l.MayHaveDialog(id) && id != "" {
+		l.SetSource(id, true)
+	}
 	id := m.GetSource().GetTimeline()
 	_, answered := l.sources.hasDialog[id]
 	if id == "" || id == pushes || answered || !l.MayHaveDialog(id) || l.IsConversation(id) {
@@ -52,10 +56,10 @@ func (l *Ledger) AwaitsSource(m *pb.Message) bool {
 // UnknownSources returns the sorted ids of the timelines that need a call of SetSource.
 func (l *Ledger) UnknownSources() []string { return slices.Sorted(maps.Keys(l.sources.unknown)) }
 
-// SetSource notes for this connection whether the user has a dialog in a timeline.
+// SetSource notes for this connection whether the user has or has had a dialog in a timeline.
 func (l *Ledger) SetSource(id string, hasDialog bool) {
 	delete(l.sources.unknown, id)
-	l.sources.hasDialog[id] = hasDialog
+	l.sources.hasDialog[id] = hasDialog || l.sources.hasDialog[id]
 }
 
 // ReviewConversations marks the timelines that have turned out to be conversations. It removes the content of their

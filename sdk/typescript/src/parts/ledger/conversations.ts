@@ -8,8 +8,19 @@ import type { Ledger } from "./ledger.js";
 /** The timeline in which gateways keep pushes by default. The device never asks what it is. */
 const pushes = "push";
 
-/** Reports whether only the cluster can tell if an entry is a push. The ledger's unknownSources then has its source. */
+/** Notes for this connection whether the user has or has had a dialog in a timeline. */
+export function setSource(ledger: Ledger, id: string, hasDialog: boolean): void {
+  ledger.unknownSources.delete(id);
+  ledger.hasDialog.set(id, hasDialog || !!ledger.hasDialog.get(id));
+}
+
+/**
+ * Reports whether only the cluster can tell if an entry is a push. The ledger's unknownSources then has its source. An
+ * entry about a participation answers that too, even if the user has since been removed and has no cursor.
+ */
 export function awaitsSource(ledger: Ledger, m: Message): boolean {
+  const about = m.attributes?.timeline;
+  if (about && ledger.isParticipation(m) && ledger.mayHaveDialog(about)) setSource(ledger, about, true);
   const id = m.source?.timeline;
   if (!id || id === pushes || ledger.hasDialog.has(id)) return false;
   if (!ledger.mayHaveDialog(id) || ledger.isConversation(id)) return false;

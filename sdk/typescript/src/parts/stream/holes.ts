@@ -3,7 +3,7 @@ import { span, union, type Intervals } from "../../intervals.js";
 import { mayPass } from "../../problems.js";
 import { Priority } from "../../timeline.js";
 import type { Message } from "../../wire.js";
-import { awaitsSource } from "../ledger/conversations.js";
+import { awaitsSource, setSource } from "../ledger/conversations.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { history, longAgo, type Tracked } from "../ledger/tracked.js";
 import { maxCursors, type Link } from "../link/link.js";
@@ -72,16 +72,13 @@ export class Holes {
    * read only when the inbox has caught up. A dialog is the user's own cursor.
    */
   askSources(): void {
-    const { unknownSources, hasDialog, config } = this.ledger;
+    const { unknownSources, config } = this.ledger;
     if (unknownSources.size === 0 || this.link.busy.has("classify")) return;
     const timelines = [...unknownSources].sort(compareText).slice(0, maxCursors);
     this.link.ask("classify", { list_cursors: { reader: config.user, timelines } }, ({ list_cursors, problem }) => {
       if (!list_cursors && mayPass(problem)) return this.link.pause(problem);
-      for (const id of timelines) {
-        unknownSources.delete(id);
-        hasDialog.set(id, false);
-      }
-      for (const c of list_cursors?.cursors ?? []) hasDialog.set(c.timeline!, !!c.updated_at);
+      for (const id of timelines) setSource(this.ledger, id, false);
+      for (const c of list_cursors?.cursors ?? []) setSource(this.ledger, c.timeline!, !!c.updated_at);
     });
   }
 
