@@ -7,8 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc/codes"
-
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -60,7 +58,7 @@ type Change struct {
 	User tidemark.Principal
 	// Time is the cluster clock at a ChangeParticipant or a ChangeDialog.
 	Time time.Time
-	// Actor made a ChangeParticipant. It is empty without authentication, and before feature level 16.
+	// Actor made a ChangeParticipant. It is empty without authentication.
 	Actor tidemark.Principal
 	// InboxCount is how many inboxes got Message. It needs [ChangesWithInboxes].
 	InboxCount int
@@ -223,7 +221,7 @@ func (f *Changes) refused(_ *endpoint, failed *failure) bool {
 	} else {
 		f.stalled.Store(nil)
 	}
-	if failed.verdict != final || failed.code == codes.Unimplemented {
+	if failed.verdict != final {
 		return false
 	}
 	f.err = fmt.Errorf("Changes: %w", failed.err)

@@ -29,8 +29,7 @@ type AckItem struct {
 // and returns their cursors in the same order. It is idempotent.
 //
 // If some items fail, for example because a timeline was deleted, Ack applies the others and
-// returns their cursors with a [*PartialError]. During an upgrade from an older version, it may
-// apply either all items or none.
+// returns their cursors with a [*PartialError].
 func (c *Client) Ack(ctx context.Context, reader tidemark.ReaderID, items ...AckItem) ([]Cursor, error) {
 	return c.ack(ctx, &pb.AckRequest{Reader: string(reader), Items: ackItems(items)})
 }
@@ -68,11 +67,6 @@ func (c *Client) ack(ctx context.Context, request *pb.AckRequest) ([]Cursor, err
 	maybe := false
 	cursors, err := do(ctx, c, kind, func(ctx context.Context, node *endpoint) ([]Cursor, error) {
 		reply, err := node.timelines.Ack(ctx, request)
-		if isUnknownField(err) {
-			whole := proto.CloneOf(request)
-			whole.PartialSuccess = false
-			reply, err = node.timelines.Ack(ctx, whole)
-		}
 		maybe = maybe || mayBeApplied(err)
 		if err != nil {
 			return nil, err

@@ -9,7 +9,7 @@ import (
 )
 
 // KeptDeletions yields what users have deleted of a timeline that they have left, also if they have joined again. It
-// needs the verb ack-any. A cluster below feature level 20 keeps none. An error ends the sequence.
+// needs the verb ack-any. An error ends the sequence.
 func (c *Client) KeptDeletions(
 	ctx context.Context, timeline tidemark.TimelineID, consistency ...Consistency,
 ) iter.Seq2[tidemark.KeptDeletion, error] {
@@ -21,9 +21,6 @@ func (c *Client) KeptDeletions(
 		for {
 			kind := call{name: "ListParticipants"}
 			reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.ListParticipants, request)
-			if isUnknownField(err) {
-				return // A node of an older version holds its cluster below that level.
-			}
 			if err != nil {
 				yield(tidemark.KeptDeletion{}, err)
 				return

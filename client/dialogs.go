@@ -226,8 +226,6 @@ func (c *Client) SyncDialogs(
 
 // GetUnread returns the unread totals of up to 1,000 users, and their progress in up to 4,000 timelines together, in
 // the order of the queries. Of the options, it uses the consistency and [DialogPrefix].
-//
-// Below feature level 20, queries with Messages fail with [tidemark.ErrUpgradeIncomplete].
 func (c *Client) GetUnread(
 	ctx context.Context, users []tidemark.UnreadQuery, opts ...DialogOption,
 ) ([]tidemark.UserUnread, error) {
@@ -244,9 +242,6 @@ func (c *Client) GetUnread(
 	}
 	ctx = atOneNode(ctx, "") // A user comes in calls with different others.
 	reply, err := ask(ctx, c, call{name: "GetUnread"}, pb.TimelineServiceClient.GetUnread, request)
-	if isUnknownField(err) {
-		err = fmt.Errorf("GetUnread: %w: a node does not know queries with messages", tidemark.ErrUpgradeIncomplete)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -8,9 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"tidemark"
 	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
@@ -24,8 +21,7 @@ type UserErased struct {
 	Searched, Total uint64
 }
 
-// UserErasure is a job of the cluster that erases a user. Its counts are exact. If it began below feature level 20,
-// they are lower bounds: they may miss what a leader did just before it failed.
+// UserErasure is a job of the cluster that erases a user.
 type UserErasure struct {
 	UserErased
 	// Ended is zero while the job runs.
@@ -44,13 +40,11 @@ const erasurePatience = 20 * time.Second
 
 // EraseUser removes a user from all conversations, redacts every message that it has sent, removes its dialogs,
 // mutes, cursors and its place in recipient sets, and deletes its inboxes. It needs the verb erase-user on the user.
-// It first revokes the credentials that the user has now. At feature levels 18 to 21, call [Access.RevokePrincipal] for
-// that.
+// It first revokes the credentials that the user has now.
 //
-// It calls [Client.StartUserErasure], and waits for the job, which continues if ctx ends. Below feature level 18 it
-// does the work itself: that needs the verb admin, and searches all timelines. After an error, call it again: what is
-// done is not done twice. progress may be nil; it is called repeatedly unless the job fails. The text leaves the
-// files by the cluster's deadline for erasing.
+// It calls [Client.StartUserErasure], and waits for the job, which continues if ctx ends. After an error, call it
+// again: what is done is not done twice. progress may be nil; it is called repeatedly unless the job fails. The text
+// leaves the files by the cluster's deadline for erasing.
 //
 // A mute whose message was trimmed goes only with the timeline settings/USER. EraseUser deletes trimmed settings
 // unless they have attributes, or messages of others that are no mutes. In that case, delete them yourself.
@@ -66,14 +60,11 @@ func (c *Client) EraseUser(
 	if progress == nil {
 		progress = func(UserErased) {}
 	}
-	switch job, startErr := c.StartUserErasure(ctx, user); {
-	case errors.Is(startErr, tidemark.ErrUpgradeIncomplete), status.Code(startErr) == codes.Unimplemented:
-		done, err = c.eraseByCalls(ctx, user, progress)
-	case startErr != nil:
-		return done, startErr
-	default:
-		done, err = c.awaitErasure(ctx, user, job, progress)
+	job, err := c.StartUserErasure(ctx, user)
+	if err != nil {
+		return done, err
 	}
+	done, err = c.awaitErasure(ctx, user, job, progress)
 	progress(done)
 	if err != nil {
 		err = fmt.Errorf("EraseUser: %w", err)
@@ -113,7 +104,7 @@ func (c *Client) awaitErasure(
 
 // StartUserErasure starts a job of the cluster that does what [Client.EraseUser] describes, and returns without
 // waiting for it. If the user's job runs already, that makes another pass before it ends. Use [Client.UserErasure] to
-// follow it. Both need the verb erase-user on the user, and feature level 18.
+// follow it. Both need the verb erase-user on the user.
 func (c *Client) StartUserErasure(ctx context.Context, user tidemark.Principal) (UserErasure, error) {
 	kind, request := call{name: "EraseUser", write: true, repeatable: true}, &pb.EraseUserRequest{User: string(user)}
 	reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.EraseUser, request)

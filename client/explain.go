@@ -16,7 +16,7 @@ type Explanation struct {
 	// because the change feed no longer covers it or because the message is an entry of an inbox.
 	LogIndex uint64
 	// InboxCount is how many inboxes the message was delivered to, and Inboxes are the first of
-	// them. Messages that were appended before feature level 8 have neither.
+	// them. A message that was stored without a record of its deliveries has neither.
 	InboxCount uint64
 	Inboxes    []tidemark.InboxEntry
 	// CursorCount is how many cursors the timeline has. DeliveredCount and ReadCount are how many

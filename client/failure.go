@@ -318,16 +318,6 @@ func meaningOfCode(code codes.Code, message string) (verdict, error) {
 	}
 }
 
-// isUnknownField reports whether a node of an older version refused a request because of a field
-// that it does not know. Such an error names the field by its number, as in "have[0].field 5".
-func isUnknownField(err error) bool {
-	var invalid *tidemark.InvalidError
-	if err == nil || !errors.As(understand("", err).err, &invalid) {
-		return false
-	}
-	return strings.HasPrefix(invalid.Field[strings.LastIndexByte(invalid.Field, '.')+1:], "field ")
-}
-
 // settles reports whether the final error of a later attempt proves that an earlier attempt with an
 // unknown outcome was not applied and never will be. That attempt may still be on its way to the
 // leader, so only an error that stays true in every later state of the cluster counts.

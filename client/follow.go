@@ -68,9 +68,9 @@ func (l *follower) attempt() {
 	if answered > 0 {
 		l.wait.reset()
 	}
-	// A node of an older version, which does not know the method, is healthy. So is one that withholds.
-	// Any other failure counts against the node, even a final one: another node may do better.
-	if f.code != codes.Unimplemented && !f.isWithheld() {
+	// A node that withholds is healthy. Any other failure counts against the node, even a final one: another node may do
+	// better.
+	if !f.isWithheld() {
 		f.verdict = notApplied
 		l.c.nodes.failed(node, f)
 	}

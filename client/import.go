@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
@@ -78,7 +76,7 @@ func (c *Client) ImportTrimmed(ctx context.Context, timeline tidemark.TimelineID
 }
 
 // ImportMarks marks a timeline as read up to a SeqID, with all its threads and mentions, for 1 to 1,000 users. It
-// passes over those who are no participants, and lowers no mark. It needs the verb ack-any and feature level 20. It is
+// passes over those who are no participants, and lowers no mark. It needs the verb ack-any. It is
 // idempotent, and a call that fails may have raised some of the marks.
 func (c *Client) ImportMarks(
 	ctx context.Context, timeline tidemark.TimelineID, read tidemark.SeqID, users ...tidemark.Principal,
@@ -90,24 +88,8 @@ func (c *Client) ImportMarks(
 
 func (c *Client) importHistory(ctx context.Context, request *pb.ImportRequest) (Imported, error) {
 	kind := call{name: "Import", write: true, repeatable: true}
-	reply, err := ask(ctx, c, kind, importAnywhere, request)
+	reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.Import, request)
 	return Imported{Timeline: timelineOf(reply.GetTimeline()), Duplicates: int(reply.GetDuplicates())}, err
-}
-
-// importAnywhere leaves threads and silence out for an older node, which knows them by attributes alone.
-func importAnywhere(
-	node pb.TimelineServiceClient, ctx context.Context, request *pb.ImportRequest, opts ...grpc.CallOption,
-) (*pb.ImportResponse, error) {
-	reply, err := node.Import(ctx, request, opts...)
-	if !isUnknownField(err) {
-		return reply, err
-	}
-	older := proto.CloneOf(request)
-	for _, item := range older.GetItems() {
-		item.ThreadSeqId = 0
-		item.Silent = false
-	}
-	return node.Import(ctx, older, opts...)
 }
 
 func importRequestOf(m *Message) *pb.Message {

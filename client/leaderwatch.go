@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/health/grpc_health_v1"
-	"google.golang.org/grpc/status"
 
 	"tidemark"
 )
@@ -93,19 +91,18 @@ func (e *endpoints) watch(node *endpoint) {
 	}
 }
 
-// watchNode watches the role of a node until the node is forgotten or turns out not to support it.
+// watchNode watches the role of a node until the node is forgotten.
 func (e *endpoints) watchNode(node *endpoint) {
 	health := grpc_health_v1.NewHealthClient(node.conn)
 	pause := watchAgainMin
 	for {
-		heard, err := e.listen(health, node)
-		if heard {
+		if e.listen(health, node) {
 			pause = watchAgainMin
 		}
 		e.mu.Lock()
 		forgotten := node.forgotten
 		e.mu.Unlock()
-		if forgotten || status.Code(err) == codes.Unimplemented {
+		if forgotten {
 			return
 		}
 		select {
@@ -117,20 +114,20 @@ func (e *endpoints) watchNode(node *endpoint) {
 	}
 }
 
-// listen records the role that the node reports, until the connection breaks.
-func (e *endpoints) listen(health grpc_health_v1.HealthClient, node *endpoint) (heard bool, err error) {
+// listen records the role that the node reports, until the connection breaks. It reports whether it heard any.
+func (e *endpoints) listen(health grpc_health_v1.HealthClient, node *endpoint) (heard bool) {
 	ctx, cancel := context.WithCancel(e.ctx)
 	defer cancel()
 	request := &grpc_health_v1.HealthCheckRequest{Service: leaderService}
 	stream, err := health.Watch(ctx, request, grpc.WaitForReady(true))
 	if err != nil {
-		return false, err
+		return false
 	}
 	for {
 		reply, err := stream.Recv()
 		if err != nil {
 			e.setRole(node, false, false)
-			return heard, err
+			return heard
 		}
 		heard = true
 		switch reply.GetStatus() {
@@ -138,7 +135,6 @@ func (e *endpoints) listen(health grpc_health_v1.HealthClient, node *endpoint) (
 			e.setRole(node, true, true)
 		case grpc_health_v1.HealthCheckResponse_NOT_SERVING:
 			e.setRole(node, true, false)
-		default: // a node of an older version does not report its role
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 
 	"tidemark"
 	"tidemark/internal/api/wire"
@@ -20,9 +19,9 @@ import (
 // AtMember returns the operations on the member with the id. The calls name the member, and the node that receives
 // them forwards them. They therefore work through a balancer, and for a member that the client cannot reach.
 //
-// No answer of another node is taken for that of the member. If the receiving node cannot forward a call, as one of
-// an older version, the client uses the address that the member advertises. The error wraps [ErrMemberUnreachable]
-// if that address is not the member's alone, and [tidemark.ErrMemberNotFound] if there is no such member.
+// No answer of another node is taken for that of the member. If the receiving node cannot forward a call, the client
+// uses the address that the member advertises. The error wraps [ErrMemberUnreachable] if that address is not the
+// member's alone, and [tidemark.ErrMemberNotFound] if there is no such member.
 func (s *Cluster) AtMember(nodeID string) *Cluster { return s.atMember(nodeID, nil) }
 
 // atMember is AtMember for a caller that knows the members.
@@ -127,8 +126,7 @@ func (to *addressee) invoke(
 	ctx context.Context, l *link, method string, request, reply any, options []grpc.CallOption,
 ) error {
 	var header metadata.MD
-	var via peer.Peer
-	options = append(slices.Clip(options), grpc.Header(&header), grpc.Peer(&via))
+	options = append(slices.Clip(options), grpc.Header(&header))
 	err := l.Invoke(metadata.AppendToOutgoingContext(ctx, wire.MemberKey, to.id), method, request, reply, options...)
 	to.missed = nil
 	if answeredBy(header, to.id) {
@@ -142,38 +140,13 @@ func (to *addressee) invoke(
 		to.missed = f.err
 		return nil
 	}
-	// A node of an older version has ignored the name. Only its status says who it is.
-	status, isStatus := reply.(*pb.StatusResponse)
-	switch {
-	case isStatus:
-	case !to.own:
-		to.missed = errNotForwarded
-		return nil
-	default:
-		if status, err = statusVia(ctx, l, &via); err != nil {
-			return err
-		}
-	}
-	if status.GetNodeId() != to.id {
-		to.missed = fmt.Errorf("node %s has answered in place of %s", status.GetNodeId(), to.id)
-	}
+	to.missed = errNotForwarded
 	return nil
 }
 
-var errNotForwarded = errors.New("a node of an older version has answered, which forwards no calls to members")
+var errNotForwarded = errors.New("the answer does not name the member, so a proxy may have dropped metadata")
 
 // answeredBy reports whether the header of a reply says that it is from the member with the id.
 func answeredBy(header metadata.MD, id string) bool {
 	return slices.Equal(header.Get(wire.AnsweredByKey), []string{id})
-}
-
-// statusVia returns the status of the node that has answered an earlier call. It fails if gRPC has connected again
-// since, possibly to another node.
-func statusVia(ctx context.Context, l *link, earlier *peer.Peer) (*pb.StatusResponse, error) {
-	var via peer.Peer
-	status, err := pb.NewClusterServiceClient(l).Status(ctx, &pb.StatusRequest{}, grpc.Peer(&via))
-	if err == nil && via.String() != earlier.String() {
-		return nil, errors.New("the connection was replaced before the node had said who it is")
-	}
-	return status, err
 }

@@ -72,8 +72,8 @@ func startObserved(t *testing.T, shared bool) (*rpctest.Cluster, *served) {
 	}}), s
 }
 
-// olderNodes makes nodes behave as those of a version that ignores the name of a member.
-var olderNodes = client.WithDialOptions(grpc.WithChainUnaryInterceptor(func(
+// withoutNames drops the name of the member from each call, as a proxy may.
+var withoutNames = client.WithDialOptions(grpc.WithChainUnaryInterceptor(func(
 	ctx context.Context, method string, request, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	options ...grpc.CallOption,
 ) error {
@@ -146,25 +146,18 @@ func testEachMemberIsAskedThroughOneAddress(t *testing.T, shared bool) {
 	}
 }
 
-func TestOlderNodesAreNotTakenForEachOther(t *testing.T) {
+func TestAnAnswerThatNamesNoMemberCountsForNone(t *testing.T) {
 	t.Parallel()
 	bubble.Subtest(t, "all advertise the balancer", func(t *testing.T) {
 		cluster, _ := startObserved(t, true)
-		wantOnly(t, dialBalancer(t, balancer.New(t, cluster.Node("n1").Address), olderNodes))
+		wantOnly(t, dialBalancer(t, balancer.New(t, cluster.Node("n1").Address), withoutNames))
 	})
 	bubble.Subtest(t, "their addresses lead to one node", func(t *testing.T) {
 		cluster, _ := startObserved(t, false)
 		toFirst := grpc.WithContextDialer(func(context.Context, string) (net.Conn, error) {
 			return bubble.Dial(t, cluster.Node("n1").Address)
 		})
-		wantOnly(t, dialReal(t, cluster.Addresses()[:1], olderNodes, client.WithDialOptions(toFirst)), "n1")
-	})
-	bubble.Subtest(t, "each has its own address", func(t *testing.T) {
-		cluster, served := startObserved(t, false)
-		wantOnly(t, dialReal(t, cluster.Addresses()[:1], olderNodes), allNodes...)
-		if erased := served.of("erase"); !slices.Equal(erased, allNodes) {
-			t.Errorf("%v have erased", erased)
-		}
+		wantOnly(t, dialReal(t, cluster.Addresses()[:1], withoutNames, client.WithDialOptions(toFirst)))
 	})
 }
 

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/grpc/codes"
-
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
@@ -74,62 +72,6 @@ func wantFailed(t *testing.T, err error, want map[tidemark.TimelineID]error) {
 		}
 		if !strings.Contains(err.Error(), string(failed.Timeline)) {
 			t.Errorf("%q does not name %q", err, failed.Timeline)
-		}
-	}
-}
-
-// A node of an older version refuses the field for partial success. The client then repeats the
-// call without it.
-func TestOlderNodesTakeAllItemsOrNone(t *testing.T) {
-	bubble.Run(t, testOlderNodesTakeAllItemsOrNone)
-}
-
-func testOlderNodesTakeAllItemsOrNone(t *testing.T) {
-	c := newCluster(t, 1)
-	cl := dial(t, c.endpoints())
-	fill(t, cl, 1, "a")
-	unknown := func(field string) fault {
-		return fault{skip: true, err: reasoned(codes.InvalidArgument, "INVALID_ARGUMENT", 0, "field", field, "rule", "is not known to this version of the server")}
-	}
-	c.nodes[0].script("Ack", unknown("field 4"))
-	if cursors, err := cl.Ack(testContext(t), "bob", client.AckItem{Timeline: "a", Read: 1}); err != nil || len(cursors) != 1 {
-		t.Errorf("Ack: %v, %v", cursors, err)
-	}
-	c.nodes[0].script("Sync", unknown("field 8"))
-	if _, err := cl.Sync(testContext(t), client.SyncRequest{Reader: "bob", Acks: []client.AckItem{{Timeline: "a", Read: 1}}}); err != nil {
-		t.Errorf("Sync: %v", err)
-	}
-	c.nodes[0].script("Sync", unknown("have[0].field 5"))
-	if _, err := cl.Sync(testContext(t), client.SyncRequest{Have: []client.Have{{Timeline: "a", After: 1, Digests: []client.Digest{{SeqID: 1}}}}}); err != nil {
-		t.Errorf("Sync with a digest: %v", err)
-	}
-	c.nodes[0].script("Ack", unknown("field 9"), unknown("field 9"))
-	if _, err := cl.Ack(testContext(t), "bob", client.AckItem{Timeline: "a", Read: 1}); !errors.Is(err, tidemark.ErrInvalid) {
-		t.Errorf("another unknown field: %v", err)
-	}
-}
-
-// Tail sends no digests to such a node either. A subscription with a digest must not end the
-// others.
-func TestOlderNodesTakeNoDigestsOfTails(t *testing.T) {
-	bubble.Run(t, testOlderNodesTakeNoDigestsOfTails)
-}
-
-func testOlderNodesTakeNoDigestsOfTails(t *testing.T) {
-	c := newCluster(t, 1)
-	tail, err := dial(t, c.endpoints()).Tail()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer tail.Close()
-	for _, after := range []client.FollowOption{client.AfterDigest(client.Digest{SeqID: 1, Digest: tidemark.Digest{1}}), client.After(1)} {
-		if _, err := tail.Follow("a", after); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for range 2 {
-		if event, err := tail.Next(testContext(t)); err != nil || !event.CaughtUp {
-			t.Fatalf("got %+v, %v", event, err)
 		}
 	}
 }

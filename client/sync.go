@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -129,14 +127,6 @@ func (c *Client) Sync(ctx context.Context, request SyncRequest, consistency ...C
 	return do(ctx, c, kind, func(ctx context.Context, node *endpoint) (*Synced, error) {
 		var reply syncReply
 		err := node.conn.Invoke(ctx, pb.TimelineService_Sync_FullMethodName, sent, &reply, withMessages...)
-		if isUnknownField(err) {
-			older := proto.CloneOf(sent)
-			older.PartialSuccess = false
-			for _, have := range older.GetHave() {
-				have.Digests = nil
-			}
-			err = node.conn.Invoke(ctx, pb.TimelineService_Sync_FullMethodName, older, &reply, withMessages...)
-		}
 		maybe = maybe || mayBeApplied(err)
 		if err != nil {
 			return nil, err
@@ -328,11 +318,8 @@ func advance(have []Have, synced *Synced, mayBeBehind bool) {
 			t.CaughtUp.advance(position)
 		case n > 0:
 			last := &t.Messages[n-1]
-			position.After, position.FromCursor, position.Digests = last.SeqID, false, nil
-			// Without a history, the next node may be of a version that does not accept digests.
-			if !synced.Position.History.IsZero() {
-				position.Digests = []Digest{{last.SeqID, last.Digest}}
-			}
+			position.After, position.FromCursor = last.SeqID, false
+			position.Digests = []Digest{{last.SeqID, last.Digest}}
 		case t.Timeline.Last < t.After && !mayBeBehind:
 			position.After, position.FromCursor, position.Digests = t.Timeline.Last, false, nil
 		case t.After < t.Timeline.Last && max(t.Cursor.Floor, t.Trimmed) > t.After+1:

@@ -52,10 +52,7 @@ type Tail struct {
 	changed chan struct{}
 	// unfollowed signals a removal after unfollowDelay. It is nil before the first one.
 	unfollowed *time.Timer
-	// withoutDigests is the node that refused the last stream because its version does not know
-	// digests.
-	withoutDigests *endpoint
-	err            error
+	err        error
 }
 
 // Subscription is one timeline that a [Tail] follows.

@@ -74,17 +74,12 @@ func (t *Tail) awaitSubscription() bool {
 }
 
 // refused handles the failure of a node that calls a request or the credentials invalid. That ends
-// the tail, unless the node only does not know digests: then the next stream to it goes without them.
-func (t *Tail) refused(node *endpoint, f *failure) bool {
+// the tail.
+func (t *Tail) refused(_ *endpoint, f *failure) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if f.verdict != final || f.code != codes.InvalidArgument && f.code != codes.Unauthenticated {
-		t.withoutDigests = nil // the node may be upgraded before it is asked again
 		return false
-	}
-	if t.withoutDigests != node && isUnknownField(f.err) {
-		t.withoutDigests = node
-		return true
 	}
 	t.err = fmt.Errorf("Tail: %w", f.err)
 	t.cancel()
@@ -174,13 +169,13 @@ func (t *Tail) nextRequest() *pb.TailRequest {
 	request.Unsubscribe, t.removed = t.removed[:n:n], t.removed[n:]
 	n = min(len(t.added), tidemark.MaxTailRequestItems)
 	for _, s := range t.added[:n] {
-		request.Subscribe = append(request.Subscribe, s.request(t.withoutDigests == nil))
+		request.Subscribe = append(request.Subscribe, s.request())
 	}
 	t.added = t.added[n:]
 	return request
 }
 
-func (s *Subscription) request(withDigest bool) *pb.TailSubscription {
+func (s *Subscription) request() *pb.TailSubscription {
 	item := &pb.TailSubscription{
 		Tag: s.tag, Timeline: string(s.Timeline), NotifyOnly: s.options.notifyOnly, Priority: s.options.priority,
 		Reader: string(s.options.reader),
@@ -190,7 +185,7 @@ func (s *Subscription) request(withDigest bool) *pb.TailSubscription {
 		return item
 	}
 	item.Start = &pb.TailSubscription_AfterSeqId{AfterSeqId: uint64(s.position)}
-	if withDigest && s.digest != (tidemark.Digest{}) {
+	if s.digest != (tidemark.Digest{}) {
 		item.Digests = verifyPoints([]Digest{{s.position, s.digest}})
 	}
 	return item
@@ -324,12 +319,8 @@ func (s *Subscription) moveAfter(messages []Message) error {
 	return nil
 }
 
-// moveTo moves the subscription to seq. It drops the digest if the cluster reports no history: some
-// of its nodes may then be of a version that does not accept digests.
+// moveTo moves the subscription to seq.
 func (s *Subscription) moveTo(seq tidemark.SeqID, digest tidemark.Digest) {
-	if s.tail.c.Position().History.IsZero() {
-		digest = tidemark.Digest{}
-	}
 	s.tail.mu.Lock()
 	defer s.tail.mu.Unlock()
 	s.position, s.known, s.digest = seq, true, digest

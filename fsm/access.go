@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// rule18Verbs are the verbs of feature level 18. Earlier versions stop at the highest two.
+	// rule18Verbs are the verbs of feature level 18. That level adds the highest two.
 	rule18Verbs = 1<<20 - 1
-	// rule20Verbs are all verbs. Versions before feature level 20 stop at the highest one.
+	// rule20Verbs are all verbs. Feature level 20 adds the highest one.
 	rule20Verbs = rule18Verbs | tidemark.VerbModerate
 	// rule18SignOutRecords is the number of access records from which only an admin adds one. The rest of
 	// rule10AccessRecords stays free for admins.

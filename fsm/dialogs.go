@@ -192,7 +192,7 @@ func (t *transition) planDialog(user tidemark.Principal, item *DialogItem) (p di
 	return p, threading{t}.judge(user, item, &p.head)
 }
 
-// moveDialog moves the marks as the Acks of a released device would, and adds their cursors to the result.
+// moveDialog moves the marks as the user's Acks would, and adds their cursors to the result.
 func (t *transition) moveDialog(user tidemark.Principal, p *dialogPlan, result *AckResult) error {
 	move := func(reader tidemark.Principal, read, mainRead, floor tidemark.SeqID) error {
 		if read|mainRead|floor == 0 {

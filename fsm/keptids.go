@@ -21,27 +21,6 @@ func (t *transition) mayRepeatGone(
 	return p, p.Role != 0 && seq >= p.First, err
 }
 
-// reviseOnce is revise, unless the id of the command is kept without its entry.
-func (t *transition) reviseOnce(c *Revise) (ReviseResult, error) {
-	if checkRevise(c, t.names()) != nil || t.batch.Level() < LevelKeptIDs {
-		return t.revise(c)
-	}
-	head, exists, err := t.batch.Head(c.Draft.Timeline)
-	var known pebblestore.DedupeEntry
-	if exists {
-		known, _, err = t.batch.Lookup(head.Number, c.Draft.ID)
-	}
-	if err != nil || !known.Gone {
-		return t.revise(c) // it meets an error again, after the refusals that come first
-	}
-	if c.AsUser {
-		if err := t.bindSender(&c.Draft, &c.Participant); err != nil {
-			return ReviseResult{}, err
-		}
-	}
-	return t.repeatGoneRevision(c, &head, known.SeqID)
-}
-
 // repeatGoneRevision answers a revision whose id belongs to the gone entry at seq.
 func (t *transition) repeatGoneRevision(c *Revise, head *tidemark.Head, seq tidemark.SeqID) (ReviseResult, error) {
 	p, may, err := t.mayRepeatGone(&c.Draft, c.Participant, head, seq)

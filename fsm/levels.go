@@ -126,9 +126,13 @@ const (
 	// conversations stay known. The read mark and the floor that a participant's device names move the participant's,
 	// and a participant's record says up to which entry its marks are no receipt. The removal trail names the users
 	// who become, or cease to be, subscribers of a channel. A quiet reaction skips the inbox of an author who is a
-	// subscriber. An erasure revokes its user's credentials.
+	// subscriber. An erasure revokes its user's credentials. A policy can be exact, or count its first limit.
 	LevelViews uint32 = pebblestore.ViewLevel
 )
+
+// BaseLevel is the lowest feature level at which this version serves calls, and which all its peers support. The rules
+// of lower levels only replay stored logs and backups.
+const BaseLevel uint32 = 21
 
 // Level is the feature level that this version knows.
 const Level uint32 = 22

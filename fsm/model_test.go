@@ -12,6 +12,8 @@ import (
 type model struct {
 	level     uint32
 	timelines map[tidemark.TimelineID]*modelTimeline
+	// now is the time of the entry that is applied.
+	now tidemark.Time
 }
 
 type modelTimeline struct {
@@ -25,6 +27,8 @@ type modelTimeline struct {
 	// trimmed is the number of trimmed messages.
 	trimmed int
 	deleted bool
+	// kept has the ids of young entries that were trimmed or compacted.
+	kept map[tidemark.MessageID]tidemark.SeqID
 }
 
 // modelMessage is a message, a revision entry or a reference.
@@ -56,11 +60,11 @@ func newModel() *model { return &model{level: 1, timelines: map[tidemark.Timelin
 
 func (m *model) clone() *model {
 	c := newModel()
-	c.level = m.level
+	c.level, c.now = m.level, m.now
 	for id, line := range m.timelines {
 		copied := *line
 		copied.messages, copied.cursors, copied.recipients = slices.Clone(line.messages), maps.Clone(line.cursors), maps.Clone(line.recipients)
-		copied.attributes = maps.Clone(line.attributes)
+		copied.attributes, copied.kept = maps.Clone(line.attributes), maps.Clone(line.kept)
 		c.timelines[id] = &copied
 	}
 	return c
@@ -99,9 +103,21 @@ func (m *model) trim(c *Trim) (trimmed int, err error) {
 	return trimmed, nil
 }
 
+// keepID is called before the entry with an index is trimmed or compacted.
+func (m *model) keepID(line *modelTimeline, i int) {
+	const week = 7 * 24 * 3600e9
+	if e := &line.messages[i]; m.level >= LevelKeptIDs && e.source == nil && !e.compacted && e.time+week >= m.now {
+		if line.kept == nil {
+			line.kept = map[tidemark.MessageID]tidemark.SeqID{}
+		}
+		line.kept[e.draft.ID] = tidemark.SeqID(i + 1)
+	}
+}
+
 // letGo removes the messages up to a SeqID, and marks the references to them as gone.
 func (m *model) letGo(line *modelTimeline, last int) {
 	for i := line.trimmed; i < last; i++ {
+		m.keepID(line, i)
 		message := &line.messages[i]
 		if m.level < LevelMessageCounts || message.revises != nil {
 			continue
@@ -145,6 +161,7 @@ func (m *model) tidy(c *Tidy) error {
 	for i := max(int(c.First)-1, line.trimmed); i < min(int(c.Last), len(line.messages)); i++ {
 		message := &line.messages[i]
 		if m.isRevision(message) && c.Compact && !message.compacted && m.superseded(line, message) {
+			m.keepID(line, i)
 			run = append(run, message)
 			for _, before := range run {
 				before.compacted, before.time = true, message.time
@@ -167,6 +184,7 @@ func (m *model) delete(id tidemark.TimelineID) error {
 	m.letGo(line, len(line.messages))
 	line.deleted, line.version = true, 0
 	clear(line.cursors)
+	clear(line.kept)
 	clear(line.attributes)
 	line.recipients, line.delivers = map[tidemark.TimelineID]bool{}, false
 	return nil
@@ -219,6 +237,9 @@ func (m *model) importHistory(c *Import) (duplicates int, err error) {
 			added = append(added, modelMessage{draft: item.Draft, time: at, content: string(item.Draft.Payload)})
 		}
 	}
+	for i := range added {
+		delete(line.kept, added[i].draft.ID)
+	}
 	if len(added) > 0 {
 		line.messages, line.trimmed = append(line.messages, make([]modelMessage, below)...), line.trimmed+below
 		line.messages, line.time, line.deleted = append(line.messages, added...), at, false
@@ -250,6 +271,9 @@ func (m *model) append(a *Append, now tidemark.Time) (tidemark.SeqID, error) {
 	last := tidemark.SeqID(0)
 	if line := m.there(a.Draft.Timeline); line != nil {
 		last = tidemark.SeqID(len(line.messages))
+		if at := line.kept[a.Draft.ID]; at > 0 {
+			return at, nil
+		}
 		if at := line.find(a.Draft.ID); at > 0 {
 			if known := &line.messages[at-1].draft; line.messages[at-1].revises != nil || known.Sender != a.Draft.Sender || string(known.Payload) != string(a.Draft.Payload) {
 				return 0, tidemark.ErrMessageIDConflict
@@ -294,6 +318,11 @@ func (m *model) revise(c *Revise, now tidemark.Time) (result ReviseResult) {
 		return ReviseResult{Err: tidemark.ErrInvalid}
 	case line == nil:
 		return ReviseResult{Err: tidemark.ErrTimelineNotFound}
+	}
+	if at := line.kept[c.Draft.ID]; at > c.SeqID {
+		return ReviseResult{SeqID: at, Duplicate: true}
+	} else if at > 0 {
+		return ReviseResult{Err: tidemark.ErrMessageIDConflict}
 	}
 	if at := line.find(c.Draft.ID); at > 0 {
 		known := &line.messages[at-1]

@@ -72,7 +72,7 @@ func (t *transition) recordRemovals(id tidemark.TimelineID, users []tidemark.Pri
 }
 
 // announceViews has the gateways judge all subscriptions again when a cluster with participants reaches LevelViews, as
-// they do for any type of removal that they do not know. No earlier node has told them who is a subscriber.
+// they do for any type of removal that they do not know. Below that level no node tells them who is a subscriber.
 func (t *transition) announceViews(before, after uint32) error {
 	if before < LevelParticipants || before >= LevelViews || after < LevelViews {
 		return nil

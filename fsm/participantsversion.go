@@ -14,7 +14,7 @@ func (t *transition) appendWithVersion(a *Append) (AppendResult, error) {
 }
 
 func (t *transition) reviseWithVersion(c *Revise) (ReviseResult, error) {
-	result, err := t.reviseOnce(c)
+	result, err := t.revise(c)
 	if err == nil {
 		result.ParticipantsVersion, err = t.participantsVersion(c.Draft.Timeline)
 	}

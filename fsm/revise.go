@@ -26,6 +26,9 @@ func (t *transition) revise(c *Revise) (ReviseResult, error) {
 		return ReviseResult{}, err
 	}
 	known, found, err := t.batch.Lookup(head.Number, c.Draft.ID)
+	if found && known.Gone {
+		return t.repeatGoneRevision(c, head, known.SeqID)
+	}
 	if err == nil && !found { // the entry of a revision follows its message
 		err = t.batch.Archive().CheckID(head, c.Draft.ID, c.SeqID, tidemark.NoTime)
 	}

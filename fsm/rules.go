@@ -49,7 +49,7 @@ const (
 	rule10AccessRecords = 1_000_000
 	rule10KeyLifetime   = 20 * 365 * 24 * time.Hour
 
-	// Since feature level 11. Versions before it stop at the highest of these verbs.
+	// Since feature level 11. That level adds the highest of these verbs.
 	rule11Verbs = 1<<18 - 1
 
 	// Since feature level 13. The removal trail has between rule13Removals entries and one trim more.

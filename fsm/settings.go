@@ -29,7 +29,7 @@ func checkSettings(change *tidemark.ParticipantChange) error {
 // must do so too, or the first join would turn that setting on.
 func founds(before *tidemark.Conversation, change *tidemark.ParticipantChange, level uint32) bool {
 	return level >= LevelDelivery && before.Version == 0 &&
-		(len(change.Add) > 0 || change.Messenger || settings.Level(change) != 0)
+		(len(change.Add) > 0 || change.Messenger || settings.AnyNamed(change))
 }
 
 // settingsAfter returns a conversation with the settings that a change gives it at a feature level.

@@ -31,6 +31,7 @@ type encoder interface{ Encode() []byte }
 // someCommands returns the commands of one entry, and a check of their results by the model.
 func someCommands(t *testing.T, g generator, m *model, now tidemark.Time) (commands [][]byte, check func([]any)) {
 	var checks []func(any)
+	m.now = now
 	s := step{t, g, m, now}
 	for range g.IntN(5) {
 		command, check := s.next()

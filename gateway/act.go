@@ -166,7 +166,7 @@ func (a *act) prepare(st *step) (_ readCall, needed bool) {
 		a.needPermit(broadcastTimeline)
 		a.needPermits(hello.GetSubscribe())
 		if len(a.steps) == 1 && len(hello.GetSubscribe()) == 0 && hello.GetUser() != "" {
-			// Released device layers name these in their next request.
+			// Devices of protocol version 1 name these in their next request.
 			inbox := tidemark.InboxPrefix + hello.GetUser()
 			a.needPermit(inbox)
 			a.needPermit(inbox + "/" + hello.GetDevice())

@@ -38,10 +38,8 @@ type attachment struct {
 	lines    ratelog.Lines[struct{}]
 	// watches are for receipts and presence, and follows for signals.
 	watches, follows *interests
-	// routes says that the leader of the present stream takes signals and follows, and tells blocks.
-	routes atomic.Bool
-	// restricts says that the leader of the present stream can keep users' streamed text away.
-	restricts atomic.Bool
+	// heard says that the leader of the present stream has sent its first response.
+	heard atomic.Bool
 	// breaks counts the streams that have followed an earlier one.
 	breaks atomic.Uint64
 
@@ -102,7 +100,7 @@ func (a *attachment) tellSignal(from *session, signal *pb.SignalRequest) {
 	size := proto.Size(passed)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.routes.Load() && len(signal.GetPayload()) <= tidemark.MaxSignalBytes && a.signalBytes+size <= maxSignalBytes {
+	if a.heard.Load() && len(signal.GetPayload()) <= tidemark.MaxSignalBytes && a.signalBytes+size <= maxSignalBytes {
 		a.signalBytes += size
 		a.tell(func(r *pb.AttachRequest) { r.Signals = append(r.Signals, passed) })
 	}
@@ -112,14 +110,14 @@ func (a *attachment) tellSignal(from *session, signal *pb.SignalRequest) {
 func (a *attachment) Speak(ctx context.Context, send func(*pb.AttachRequest) error) {
 	a.mu.Lock()
 	a.next = &pb.AttachRequest{Gateway: a.options.Name, MaxDevices: uint32(a.options.MaxDevices), Instance: a.instance}
-	a.next.KeepsPrivacy = a.routes.Load()
-	a.next.ListsFollows = a.routes.Load()
-	if a.restricts.Load() && a.options.restrictsStreaming() {
+	a.next.KeepsPrivacy = true
+	a.next.ListsFollows = true
+	if a.options.restrictsStreaming() {
 		a.next.RestrictStreaming = true
 		a.next.UncheckedUsers = a.options.UncheckedUsers
 	}
 	a.watches.restart(true, a.deafSince)
-	a.follows.restart(a.routes.Load(), a.deafSince)
+	a.follows.restart(true, a.deafSince)
 	for _, sessions := range a.users {
 		for _, s := range sessions {
 			a.tellSession(s, false)
@@ -152,10 +150,7 @@ func (a *attachment) takeRequest() *pb.AttachRequest {
 	request := a.next
 	a.next = &pb.AttachRequest{}
 	a.signalBytes = 0
-	var zero time.Time
-	if a.routes.Load() {
-		zero = a.began.Add(a.leaderZero)
-	}
+	zero := a.began.Add(a.leaderZero)
 	request.Watches = a.watches.take(maxChanges, zero)
 	request.Follows = a.follows.take(maxChanges, zero)
 	if len(request.Sessions) > maxChanges || len(request.Answers) > 1 {
@@ -177,7 +172,7 @@ func (a *attachment) Detached(why error) {
 	a.mu.Lock()
 	wasAttached := a.next != nil
 	a.next = nil
-	a.routes.Store(false)
+	a.heard.Store(false)
 	a.watches.restart(false, time.Time{})
 	a.follows.restart(false, time.Time{})
 	a.mu.Unlock()
@@ -223,8 +218,7 @@ func (a *attachment) Hear(response *pb.AttachResponse, first bool) {
 	a.mu.Unlock()
 	a.passNotices(response, first)
 	if first { // the notices have just put all permits in doubt
-		a.routes.Store(response.GetRoutesSignals())
-		a.restricts.Store(response.GetRestrictsStreaming())
+		a.heard.Store(true)
 	}
 	for _, blocks := range response.GetBlocks() {
 		a.takeBlocks(blocks)

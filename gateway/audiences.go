@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -18,19 +17,13 @@ import (
 // MaxReceiptCountsAbove bounds Options.ReceiptCountsAbove.
 const MaxReceiptCountsAbove = 1000
 
-const (
-	// countsTick is how long the receipts of a large conversation are gathered for one count.
-	countsTick = time.Second
-	// countsPause is how long a cluster that does not know counts is not asked for them.
-	countsPause = 30 * time.Second
-)
+// countsTick is how long the receipts of a large conversation are gathered for one count.
+const countsTick = time.Second
 
 // audiences sends counts of readers to the screens of large conversations. A receipt only says that a count is due, and
 // all screens share that. Its methods are safe for concurrent use, and take no other lock.
 type audiences struct {
 	gateway *Gateway
-	// refusedAt is when the cluster last did not know counts, or nil.
-	refusedAt atomic.Pointer[time.Time]
 
 	mu         sync.Mutex
 	byTimeline map[string]*audience
@@ -49,20 +42,11 @@ type audience struct {
 
 // threshold returns the counts_above for a request, or nil if there are no counts.
 func (a *audiences) threshold() *uint32 {
-	above, refusedAt := a.gateway.options.ReceiptCountsAbove, a.refusedAt.Load()
-	if above == 0 || refusedAt != nil && time.Since(*refusedAt) < countsPause {
+	above := a.gateway.options.ReceiptCountsAbove
+	if above == 0 {
 		return nil
 	}
 	return new(uint32(above))
-}
-
-// isUnknown reports whether a call has failed because the cluster does not know counts, and remembers that.
-func (a *audiences) isUnknown(err error) bool {
-	unknown := err != nil && a.gateway.door.Problem(err).GetTitle() == "UPGRADE_INCOMPLETE"
-	if unknown {
-		a.refusedAt.Store(new(time.Now()))
-	}
-	return unknown
 }
 
 // add adds 1 or -1 to the screens of a conversation.
@@ -176,8 +160,8 @@ func (a *audiences) count(timeline string) (*pb.ListCursorsResponse, error) {
 	g, call := a.gateway, marksCall(timeline, a.threshold())
 	ctx, cancel := context.WithTimeout(g.ctx, callTimeout)
 	defer cancel()
-	err := unlessTooOld(call.Request, relay.Told(g.cluster.own.Forward(ctx, call.Method, call.Request, call.Reply)))
-	if err != nil && !a.isUnknown(err) && !isFinal(g.door.Problem(err)) {
+	err := relay.Told(g.cluster.own.Forward(ctx, call.Method, call.Request, call.Reply))
+	if err != nil && !isFinal(g.door.Problem(err)) {
 		return nil, err
 	}
 	return call.Reply.(*pb.ListCursorsResponse), g.catchUpWithRemovals(ctx)

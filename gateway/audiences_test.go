@@ -10,13 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/api/multiplex/multiplexpb"
-	"tidemark/internal/api/reasons"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
@@ -105,32 +100,6 @@ func TestCountsComeAgainAfterAWatch(t *testing.T) {
 		ann.story()
 		w.readBy(0)
 		ann.wants("receipt_counts 1 by 1")
-	})
-}
-
-func TestNodesWithoutCountsStillGiveReceipts(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		w := quietGroup(t, 33)
-		var refused atomic.Int64
-		w.intercept(func(request any) error {
-			if _, together := request.(*multiplexpb.Reads); together {
-				return status.Error(codes.Unimplemented, "unknown method")
-			}
-			if r, lists := request.(*pb.ListCursorsRequest); lists && r.CountsAbove != nil {
-				refused.Add(1)
-				return reasons.StatusOf(tidemark.Invalid("field 12", "is not known"), nil).Err()
-			}
-			return nil
-		})
-		ann := w.signedIn("ann", openQuietly, 1)
-		if f := ann.read(); len(f.GetOpened().GetMarks()) != 33 {
-			t.Errorf("got %v", f)
-		}
-		bob := w.settled("bob", openQuietly, 1)
-		w.readBy(1, "u2")
-		if bob.wants("receipts u2=1/1"); refused.Load() != 1 {
-			t.Errorf("the gateway has asked for counts %d times", refused.Load())
-		}
 	})
 }
 

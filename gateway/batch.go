@@ -221,5 +221,5 @@ func (f *flight) end(err error) {
 	} else if f.append != nil {
 		f.cluster.guard.chargeDeliveries(f.payer, f.Reply)
 	}
-	f.done(f.Reply, unlessTooOld(f.Request, err))
+	f.done(f.Reply, err)
 }

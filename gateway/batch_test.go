@@ -14,12 +14,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
-	"tidemark/pebblestore"
 	"tidemark/rpc"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
@@ -161,41 +159,32 @@ func (w *batchWorld) wantNothingHeld() {
 	})
 }
 
-// lowerStore is that of a cluster whose upgrade is incomplete.
-type lowerStore struct{ *pebblestore.Store }
-
-func (s lowerStore) Level() uint32 { return min(s.Store.Level(), fsm.LevelAcks-1) }
-
 func TestTheWritesOfAFrameAreOneGroup(t *testing.T) {
-	for want, server := range map[string]func(*rpc.Options){
-		"0 alone, 2 commands in 1 groups":  nil,
-		"0 alone, 41 commands in 1 groups": func(o *rpc.Options) { o.Store = lowerStore{o.Store.(*pebblestore.Store)} },
-	} {
-		bubble.Subtest(t, want, func(t *testing.T) {
-			w := newBatchWorld(t, 3, server)
-			var writes []*batchedWrite
-			for user := range w.users {
-				writes = append(writes, w.mark(user, 1, "conv/0"))
-				writes[user].history = w.sdk.Position().History
+	bubble.Run(t, func(t *testing.T) {
+		const want = "0 alone, 2 commands in 1 groups"
+		w := newBatchWorld(t, 3, nil)
+		var writes []*batchedWrite
+		for user := range w.users {
+			writes = append(writes, w.mark(user, 1, "conv/0"))
+			writes[user].history = w.sdk.Position().History
+		}
+		writes[0].lean = true
+		began := time.Now()
+		replies, reasons := w.write(append(writes, w.message(1, "conv/small", "m"))...)
+		if got := w.work.take(); got != want || w.calls.Load() > 0 || time.Since(began) >= multiplex.Patience ||
+			!slices.Equal(slices.Compact(reasons), []string{"OK"}) {
+			t.Fatalf("%s and %d own calls after %v: %v", got, w.calls.Load(), time.Since(began), reasons)
+		}
+		if lean := replies[0].(*pb.AckResponse); len(lean.GetCursors()) > 0 || len(lean.GetPosition()) == 0 {
+			t.Errorf("the lean reply is %v", lean)
+		}
+		for user := 1; user < len(w.users); user++ {
+			if c := replies[user].(*pb.AckResponse).GetCursors()[0]; c.GetReader() != w.users[user].user {
+				t.Errorf("user %d got %v", user, c)
 			}
-			writes[0].lean = true
-			began := time.Now()
-			replies, reasons := w.write(append(writes, w.message(1, "conv/small", "m"))...)
-			if got := w.work.take(); got != want || w.calls.Load() > 0 || time.Since(began) >= multiplex.Patience ||
-				!slices.Equal(slices.Compact(reasons), []string{"OK"}) {
-				t.Fatalf("%s and %d own calls after %v: %v", got, w.calls.Load(), time.Since(began), reasons)
-			}
-			if lean := replies[0].(*pb.AckResponse); len(lean.GetCursors()) > 0 || len(lean.GetPosition()) == 0 {
-				t.Errorf("the lean reply is %v", lean)
-			}
-			for user := 1; user < len(w.users); user++ {
-				if c := replies[user].(*pb.AckResponse).GetCursors()[0]; c.GetReader() != w.users[user].user {
-					t.Errorf("user %d got %v", user, c)
-				}
-			}
-			w.wantNothingHeld()
-		})
-	}
+		}
+		w.wantNothingHeld()
+	})
 }
 
 func withoutStreams(o *rpc.Options) { o.ServerOptions = []grpc.ServerOption{grpc.EmptyServerOption{}} }

@@ -2,9 +2,10 @@ package gateway
 
 import pb "tidemark/rpc/tidemarkv1"
 
-// Replies in collapsed threads can be unread behind the read mark. A released device never sends the mark that it has,
-// so once a newer one has read the main line to the end, nothing would clear such a count. Version 1 therefore keeps
-// the rule that nothing is unread then. Newer devices take the replies from Dialog.threads, in either version.
+// Replies in collapsed threads can be unread behind the read mark. A device of protocol version 1 need not send the
+// mark that it has, so once another one has read the main line to the end, nothing would clear such a count. Version 1
+// therefore keeps the rule that nothing is unread then. Devices that show threads take the replies from Dialog.threads,
+// in either version.
 
 // changesCounts reports whether clearCountsAtEnd needs the answer to a request decoded.
 func (p protocol) changesCounts(r *pb.DeviceFrame) bool {
@@ -26,4 +27,12 @@ func (p protocol) clearCountsAtEnd(answer *pb.GatewayFrame) {
 			c.Unread, c.UnreadMentions = new(uint64), 0
 		}
 	}
+}
+
+// readMarkOf returns the read mark to which an item or a mark raises a cursor, or 0.
+func readMarkOf(m interface {
+	GetReadSeqId() uint64
+	GetMainReadSeqId() uint64
+}) uint64 {
+	return max(m.GetReadSeqId(), m.GetMainReadSeqId())
 }

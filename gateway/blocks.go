@@ -32,7 +32,7 @@ func (a *attachment) stream() uint64 { return a.breaks.Load() + 1 }
 // filterSignal offers a signal unless its sender is blocked, or holds it until that is known.
 func (a *attachment) filterSignal(sub *subscription, f *frame) {
 	filter := &sub.session.signals
-	switch known := filter.stream == a.stream() || !a.routes.Load(); { // an older leader has no blocks
+	switch known := filter.stream == a.stream(); {
 	case known && !filter.blocked.Has(f.content.GetSignal().GetSender()):
 		sub.offerSignal(f)
 	case !known && len(filter.held) < maxHeldSignals:

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/overload"
 	"tidemark/internal/testbed/must"
-	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -19,7 +19,7 @@ func TestAppendsPassAFloodOfHistory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, refused := newCalls(), make(chan error, maxCalls)
 		reader := func(n int) overload.Client {
-			class := rpc.ClassOf(pb.TimelineService_Read_FullMethodName)
+			class := requests.ClassOf(pb.TimelineService_Read_FullMethodName)
 			return overload.Client{Class: class, Principal: fmt.Sprint(n % 100)}
 		}
 		enter := func(caller overload.Client) error {
@@ -40,7 +40,7 @@ func TestAppendsPassAFloodOfHistory(t *testing.T) {
 		if n := len(refused); n != maxCalls*3/8 || !errors.Is(<-refused, tidemark.ErrOverloaded) {
 			t.Fatalf("%d reads are refused at once", n)
 		}
-		writer := overload.Client{Class: rpc.ClassOf(pb.TimelineService_Append_FullMethodName), Principal: "alice"}
+		writer := overload.Client{Class: requests.ClassOf(pb.TimelineService_Append_FullMethodName), Principal: "alice"}
 		entered := make(chan error)
 		go func() { entered <- enter(writer) }()
 		synctest.Wait()

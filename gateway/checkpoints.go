@@ -10,8 +10,8 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// A device asks for credit before its hello, which an older gateway would refuse with a new field. It offers
-// creditProtocol beside its subprotocols, or has creditParameter in the address of its frame stream.
+// A device asks for credit before its hello. It offers creditProtocol beside its subprotocols, or has
+// creditParameter in the address of its frame stream.
 const creditProtocol, creditParameter = "tidemark.credit", "credit"
 
 const (

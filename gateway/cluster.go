@@ -118,7 +118,6 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 			return err
 		}
 	}
-	defer func() { err = unlessTooOld(request, err) }()
 	if isAboutDialogs(request) {
 		return c.forwardDialogs(ctx, method, request.(proto.Message), reply.(proto.Message))
 	}
@@ -168,9 +167,7 @@ func boundAnswer(request any) (maxBytes *uint32) {
 		maxBytes = &request.MaxBytes
 	case *pb.ListCursorsRequest:
 		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
-		if request.GetWithPreviews() { // an older node knows neither field
-			maxBytes = &request.MaxBytes
-		}
+		maxBytes = &request.MaxBytes
 	case *pb.ListParticipantsRequest:
 		request.PageSize = min(request.GetPageSize(), maxAnswerCursors)
 	}

@@ -2,19 +2,13 @@ package gateway
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"tidemark"
 	"tidemark/internal/api/affinity"
 	pb "tidemark/rpc/tidemarkv1"
 )
-
-var errNoDialogs = fmt.Errorf("%w: a node does not know dialogs", tidemark.ErrUpgradeIncomplete)
 
 func isAboutDialogs(request any) bool {
 	switch request.(type) {
@@ -40,11 +34,7 @@ func (c *cluster) forwardDialogs(ctx context.Context, method string, request, re
 			ctx = affinity.With(ctx, users[0].GetUser())
 		}
 	}
-	err := c.forward(ctx, method, request, reply)
-	if status.Code(err) == codes.Unimplemented {
-		return errNoDialogs
-	}
-	return err
+	return c.forward(ctx, method, request, reply)
 }
 
 // judgeUpdates counts each mute against the rate of its user, because it appends a message to the user's settings. The

@@ -1,17 +1,12 @@
 package gateway
 
 import (
-	"context"
 	"crypto/tls"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
-
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"tidemark"
 	"tidemark/client"
@@ -118,27 +113,6 @@ func TestDialogsOnEveryTransport(t *testing.T) {
 		totals := &pb.GetUnreadRequest{Users: []*pb.UnreadQuery{{User: "bob"}}}
 		if got := s.post("/v1/unread", totals); !strings.Contains(got, `ialogs":"1"`) {
 			t.Errorf("got %s", got)
-		}
-	})
-}
-
-func TestANodeWithoutDialogsIsAnIncompleteUpgrade(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		older := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
-			invoke grpc.UnaryInvoker, options ...grpc.CallOption,
-		) error {
-			if isAboutDialogs(request) {
-				return status.Error(codes.Unimplemented, "unknown method")
-			}
-			return invoke(ctx, method, request, reply, conn, options...)
-		}
-		d := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) {
-			o.DialOptions = append(o.DialOptions, grpc.WithChainUnaryInterceptor(older))
-		}).connect(`"user": "bob", "device": "d"`)
-		for _, request := range []string{"update_dialogs", "list_dialogs", "sync_dialogs"} {
-			if f := d.ask(`%q: {"user": "bob"}`, request); f.GetProblem().GetTitle() != "UPGRADE_INCOMPLETE" {
-				t.Errorf("%s: got %v", request, f)
-			}
 		}
 	})
 }

@@ -14,9 +14,10 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// A released device layer stores a post from its inbox only if it has every earlier entry of the conversation. It would
-// pull the quiet reactions before the post, but cannot once its user is removed. The gateway therefore sends them ahead
-// of the inbox entry. A frame with a gap holds their place in the queue, and the writer reads them when it gets there.
+// A device layer on protocol version 1 stores a post from its inbox only if it has every earlier entry of the
+// conversation. It would pull the quiet reactions before the post, but cannot once its user is removed. The gateway
+// therefore sends them ahead of the inbox entry. A frame with a gap holds their place in the queue, and the writer
+// reads them when it gets there.
 
 const (
 	// maxSupplied bounds the conversations whose last gap a session remembers. Beyond it reactions come twice.
@@ -39,7 +40,7 @@ func (g gap) frame() *frame { return &frame{gap: &g, size: frameOverhead} }
 
 // supplies is what a session knows of the gaps that it has supplied. session.mu guards it.
 type supplies struct {
-	// wanted says that the device has begun as released device layers do. Other clients get only what they ask for.
+	// wanted says that the device has begun as a device layer does. Other clients get only what they ask for.
 	wanted bool
 	// last has the last gap of each conversation, with the entry after it. The author of a post gets each reaction by
 	// the inbox, and all of those name the same beginning.
@@ -61,7 +62,7 @@ func (p *supplies) note(g gap) {
 	p.last[g.timeline] = span{g.first, g.last + 1}
 }
 
-// noteGreeting recognizes a released device layer. Before it subscribes to its inbox, it syncs its dialogs or asks for
+// noteGreeting recognizes a device layer. Before it subscribes to its inbox, it syncs its dialogs or asks for
 // its cursor in there.
 func (s *session) noteGreeting(r *pb.DeviceFrame) {
 	if s.protocol != version1 {

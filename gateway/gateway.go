@@ -239,7 +239,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if o.FailOnNewHistory {
 		g.trail.history = g.cluster.own.Position().History
 	}
-	if g.trail.removals, g.trail.followsRemovals, err = g.endOfRemovals(ctx); err != nil {
+	if g.trail.removals, err = g.endOfRemovals(ctx); err != nil {
 		return nil, err
 	}
 	if g.hub, err = newHub(g, g.trail.heard, g.trail.removals); err != nil {

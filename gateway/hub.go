@@ -135,7 +135,7 @@ func newHub(g *Gateway, trailAfter, removalsAfter tidemark.SeqID) (*hub, error) 
 				return nil, err
 			}
 		}
-		if g.trail.followsRemovals {
+		if g.cluster.secure {
 			s.removals, err = tail.Follow(
 				tidemark.RemovalTrail, client.After(removalsAfter), client.Priority(client.PriorityHigh))
 			if err != nil {

@@ -74,7 +74,7 @@ func (n *interests) restart(listens bool, since time.Time) {
 	}
 }
 
-// take returns up to limit changes. zero is that of the leader's clock, or is zero if the leader takes no times.
+// take returns up to limit changes. zero is that of the leader's clock.
 func (n *interests) take(limit int, zero time.Time) (changes []*pb.WatchChange) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -84,7 +84,7 @@ func (n *interests) take(limit int, zero time.Time) (changes []*pb.WatchChange) 
 			break
 		}
 		c := &pb.WatchChange{Timeline: timeline, Ended: n.counts[timeline] == 0}
-		if !c.Ended && !zero.IsZero() {
+		if !c.Ended {
 			c.SinceMicros = new(last.since.Sub(zero).Microseconds())
 		}
 		changes = append(changes, c)

@@ -66,7 +66,7 @@ func (c *screen) pass(seq tidemark.SeqID) bool {
 
 // showsReceipts reports whether a decision lets a user watch the marks of others.
 func (g *Gateway) showsReceipts(d *client.Decision) bool {
-	return g.serves(d, tidemark.VerbRead) == nil && (d.Verbs.Has(tidemark.VerbRead) || !d.PrivateReadMarks)
+	return allows(d, tidemark.VerbRead) == nil && (d.Verbs.Has(tidemark.VerbRead) || !d.PrivateReadMarks)
 }
 
 // marksCall asks for the cursors of a conversation. countsAbove may be nil.
@@ -95,10 +95,6 @@ func (s *session) open(asked *pb.Open, o *opening, marks *readCall, answer *pb.G
 	}
 	for _, timeline := range asked.GetClose() {
 		s.unsubscribe(tidemark.TimelineID(timeline))
-	}
-	if g.audiences.isUnknown(marks.err) {
-		marks.Call = marksCall(string(sub.timeline), nil)
-		marks.err = g.cluster.Invoke(s.callContext(), marks.Method, marks.Request, marks.Reply)
 	}
 	// A conversation opens without marks if it does not exist yet, or if the user may only follow it.
 	if marks.err != nil && !isFinal(g.door.Problem(marks.err)) {

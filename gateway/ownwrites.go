@@ -79,3 +79,5 @@ func writtenAt(answer *pb.GatewayFrame) uint64 {
 	}
 	return position.Index
 }
+
+func readsMainLine(item *pb.AckItem) bool { return item.GetMainReadSeqId() > 0 }

@@ -3,7 +3,6 @@ package gateway
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -22,20 +21,12 @@ import (
 // removalWait bounds how long signals and receipts wait for the removals before them. They may be lost.
 const removalWait = time.Second
 
-var errRemovalsUnheard = fmt.Errorf("%w: this gateway was started before the nodes knew participants; restart it",
-	tidemark.ErrPermissionDenied)
-
-// endOfRemovals returns the last SeqId of the removal trail, and whether the gateway can follow that.
-func (g *Gateway) endOfRemovals(ctx context.Context) (last tidemark.SeqID, follows bool, err error) {
+// endOfRemovals returns the last SeqId of the removal trail. A cluster without certificates has none.
+func (g *Gateway) endOfRemovals(ctx context.Context) (tidemark.SeqID, error) {
 	if !g.cluster.secure {
-		return 0, false, nil
+		return 0, nil
 	}
-	last, err = g.endOf(ctx, tidemark.RemovalTrail)
-	if errors.Is(err, tidemark.ErrPermissionDenied) { // to an older node it is a timeline like any other
-		g.options.Logger.Warn("cannot serve participants; restart this gateway after the nodes are upgraded")
-		return 0, false, nil
-	}
-	return last, err == nil, err
+	return g.endOf(ctx, tidemark.RemovalTrail)
 }
 
 // hearRemovals is hear for an event of the removal trail.
@@ -80,7 +71,7 @@ func (g *Gateway) applyRemoval(removal *client.Message) {
 // awaitRemovals reports whether the gateway has acted on the removal trail up to a SeqId, within removalWait.
 func (g *Gateway) awaitRemovals(last tidemark.SeqID) bool {
 	t := &g.trail
-	if last == 0 || !t.followsRemovals {
+	if last == 0 || !g.cluster.secure {
 		return true
 	}
 	for late := time.After(removalWait); ; {
@@ -101,7 +92,7 @@ func (g *Gateway) awaitRemovals(last tidemark.SeqID) bool {
 // catchUpWithRemovals returns nil when the gateway has acted on all removals so far. What it has read before the call
 // then reaches nobody who was removed before that read.
 func (g *Gateway) catchUpWithRemovals(ctx context.Context) error {
-	if !g.trail.followsRemovals {
+	if !g.cluster.secure {
 		return nil
 	}
 	trail, err := g.cluster.own.Timeline(ctx, tidemark.RemovalTrail)
@@ -171,14 +162,5 @@ func (g *Gateway) may(
 	if err != nil {
 		return d, err
 	}
-	return d, g.serves(&d, verb)
-}
-
-// serves is allows for what the gateway goes on serving. It serves no participant whose removal it would miss.
-func (g *Gateway) serves(d *client.Decision, verb tidemark.Verbs) error {
-	err := allows(d, verb)
-	if err == nil && !d.Verbs.Has(verb) && !g.trail.followsRemovals {
-		return errRemovalsUnheard
-	}
-	return err
+	return d, allows(&d, verb)
 }

@@ -83,7 +83,7 @@ func (s *session) readWithPermits(user string, calls []readCall, timelines []tid
 	for i, call := range calls[others:] {
 		answer := &p.answers[known+i]
 		answer.Decision = decisionOf(call.Reply.(*pb.CanResponse))
-		answer.err = cmp.Or(call.err, g.serves(&answer.Decision, tidemark.VerbTail))
+		answer.err = cmp.Or(call.err, allows(&answer.Decision, tidemark.VerbTail))
 	}
 	return calls[:others]
 }

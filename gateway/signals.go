@@ -32,7 +32,7 @@ func (s *session) passSignal(signal *pb.SignalRequest) bool {
 	waiting := len(s.in.waiting)
 	s.mu.Unlock()
 	// The leader must know who streams text, and a permit does not tell it.
-	if !permitted || !g.attachment.routes.Load() || textstream.MayShow(signal) {
+	if !permitted || !g.attachment.heard.Load() || textstream.MayShow(signal) {
 		return waiting >= maxRequests // it would be stale by its turn
 	}
 	if g.cluster.guard.judgeSignal(s.callContext(), signal) == nil {

@@ -12,7 +12,7 @@ import (
 )
 
 // judgeStreamed refuses streamed text of a user, if the gateway restricts it. The leader keeps away what users send by
-// other routes. This check holds under an older leader too, and for users whose grants look like a bot's.
+// other routes. This check also holds for users whose grants look like a bot's.
 func (g *guard) judgeStreamed(ctx context.Context, signal *pb.SignalRequest) error {
 	if g == nil || !g.restrictsStreaming || !textstream.MayShow(signal) {
 		return nil

@@ -3,16 +3,11 @@ package gateway
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"strings"
-	"testing"
 
 	"google.golang.org/grpc"
 
 	"tidemark"
 	"tidemark/internal/api/reasons"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -47,28 +42,4 @@ func withoutTags(ctx context.Context, method string, request, reply any, conn *g
 		}
 	}
 	return invoke(ctx, method, request, reply, conn, options...)
-}
-
-func TestANodeWithoutTagsIsAnIncompleteUpgrade(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		w := newWorld(t, 1, rpctest.Options{})
-		w.invite("conv/1", tidemark.Join{User: "bob"})
-		w.append("conv/1", 1, 1)
-		s := w.gateway(nil)
-		present := s.connect(`"user": "bob", "device": "new"`)
-		older := w.gateway(func(o *Options) {
-			o.DialOptions = append(o.DialOptions, grpc.WithChainUnaryInterceptor(withoutTags))
-		}).connect(`"user": "bob", "device": "old"`)
-		for _, request := range requestsAboutTags {
-			present.ok("%s", request)
-			if f := older.ask("%s", request); f.GetProblem().GetTitle() != "UPGRADE_INCOMPLETE" {
-				t.Errorf("%s: got %v", request, f)
-			}
-		}
-		older.ok(`"read": {"timeline": "conv/1", "newest": true}`)
-		got := s.want(http.StatusBadRequest, "GET /v1/timelines/conv/1/tags?tags=thread/field+1", "")
-		if !strings.Contains(got, "INVALID_ARGUMENT") {
-			t.Errorf("a bad tag gives %s", got)
-		}
-	})
 }

@@ -1,17 +1,12 @@
 package gateway
 
 import (
-	"context"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 
-	"google.golang.org/grpc"
-
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/api/reasons"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
@@ -65,30 +60,6 @@ func TestTheBackendSeesATimer(t *testing.T) {
 			stored := must.Get(w.sdk.Get(within(t), "conv/1", tidemark.SeqID(i+1)))
 			if asked := m.questions()[i]; !strings.Contains(asked, field) || stored.ExpiresAt.IsZero() {
 				t.Errorf("the backend gets %s, and the message expires at %v", asked, stored.ExpiresAt)
-			}
-		}
-	})
-}
-
-func TestANodeWithoutTermsIsAnIncompleteUpgrade(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		refuse := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
-			invoke grpc.UnaryInvoker, options ...grpc.CallOption,
-		) error {
-			if !strings.Contains(method, "TimelineService") {
-				return invoke(ctx, method, request, reply, conn, options...)
-			}
-			return reasons.StatusOf(tidemark.Invalid("field 99", "is not known"), nil).Err()
-		}
-		ann := newWorld(t, 1, rpctest.Options{}).gateway(func(o *Options) {
-			o.DialOptions = append(o.DialOptions, grpc.WithChainUnaryInterceptor(refuse))
-		}).connect(`"user": "ann", "device": "d"`)
-		for _, request := range []string{
-			blockBob, `"list_blocks": {}`, `"list_threads": {}`, `"read": {"without_expired": true}`,
-			fmt.Sprintf(updateBob, `"leave_threads": [1]`), `"set_participants": {"direct": true}`,
-		} {
-			if f := ann.ask("%s", request); f.GetProblem().GetTitle() != "UPGRADE_INCOMPLETE" {
-				t.Errorf("%s: got %v", request, f)
 			}
 		}
 	})

@@ -23,8 +23,6 @@ type trailReader struct {
 	// removals is heard for the removal trail. removalsHeard is closed and replaced when it grows.
 	removals      tidemark.SeqID
 	removalsHeard chan struct{}
-	// followsRemovals is set before the hub starts.
-	followsRemovals bool
 	// history is the one in which the trails were opened. It is set before the hub starts, and zero without trails
 	// or without Options.FailOnNewHistory.
 	history tidemark.History

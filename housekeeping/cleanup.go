@@ -48,20 +48,20 @@ func (k *Keeper) addCleaner() *cleaner {
 	c := &cleaner{Keeper: k}
 	c.fetch = c.fetchFromArchive
 	c.job = k.runner.Add(jobs.Job{
-		Name: "clean-up", Level: fsm.LevelCleanUp, Every: k.Interval, Unable: k.partial, MaxWaiting: cleanUpFetches,
+		Name: "clean-up", Level: fsm.LevelCleanUp, Every: k.Interval, MaxWaiting: cleanUpFetches,
 		Pending: c.pending, Step: c.step, Idle: func(context.Context) { c.failing.Clear() },
 	})
 	return c
 }
 
 func (c *cleaner) pending(tidemark.Time) (jobs.Backlog, error) {
-	left, err := c.whole.Remains()
+	left, err := c.Store.Remains()
 	more := max(len(left.Timelines), len(left.Runs)) >= listedRemains
 	return jobs.Backlog{Items: uint64(len(left.Timelines) + len(left.Runs)), More: more}, err
 }
 
 func (c *cleaner) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
-	left, err := c.whole.Remains()
+	left, err := c.Store.Remains()
 	if err != nil {
 		return false, err
 	}
@@ -73,7 +73,7 @@ func (c *cleaner) step(ctx context.Context, _ tidemark.Time) (more bool, err err
 			break
 		}
 		// All of these are refused. Later ones may pass, and free space.
-		if numbers, err = c.whole.RemainsAfter(numbers[len(numbers)-1]); err != nil {
+		if numbers, err = c.Store.RemainsAfter(numbers[len(numbers)-1]); err != nil {
 			return false, err
 		}
 	}
@@ -123,7 +123,7 @@ func (c *cleaner) cleanUpRun(ctx context.Context, run *query.Run) error {
 		return c.propose(ctx, fsm.CleanUp{Search: true}.Encode())
 	}
 	c.failing.Delete(run.Object)
-	references, err := c.whole.ReferencesTo(content)
+	references, err := c.Store.ReferencesTo(content)
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ type muteEnder struct{ *Keeper }
 func (k *Keeper) muteJob() jobs.Job {
 	m := muteEnder{k}
 	return jobs.Job{
-		Name: "mutes", Level: fsm.LevelDialogs, Urgent: true, Every: k.PollInterval, Unable: k.partial,
+		Name: "mutes", Level: fsm.LevelDialogs, Urgent: true, Every: k.PollInterval,
 		Pending: m.pending, Step: m.step,
 	}
 }
@@ -31,7 +31,7 @@ func (k *Keeper) muteJob() jobs.Job {
 // oldest returns the first end that has come, or 0. No mute ends before all older settings are read: its end would
 // replace a newer setting among them.
 func (m muteEnder) oldest(now tidemark.Time) (tidemark.Time, error) {
-	chores, err := m.whole.DialogChores()
+	chores, err := m.Store.DialogChores()
 	if err != nil || chores.Reconciled < chores.Timelines || chores.NextMuteEnd > now {
 		return 0, err
 	}
@@ -43,7 +43,7 @@ func (m muteEnder) pending(now tidemark.Time) (jobs.Backlog, error) {
 	if oldest == 0 {
 		return jobs.Backlog{}, err
 	}
-	ended, err := m.whole.CountEndedMutes(now, jobs.MaxCounted)
+	ended, err := m.Store.CountEndedMutes(now, jobs.MaxCounted)
 	return jobs.Counted(ended, oldest), err
 }
 
@@ -63,19 +63,19 @@ type reconciler struct {
 func (k *Keeper) dialogIndexJob() jobs.Job {
 	r := &reconciler{k, progressLog{logger: k.Logger, doing: "making dialogs of older data", done: "dialogs are ready"}}
 	return jobs.Job{
-		Name: "dialog-index", Level: fsm.LevelDialogs, Urgent: true, Every: k.PollInterval, Unable: k.partial,
+		Name: "dialog-index", Level: fsm.LevelDialogs, Urgent: true, Every: k.PollInterval,
 		Pending: r.pending, Step: r.step,
 	}
 }
 
 func (r *reconciler) pending(tidemark.Time) (jobs.Backlog, error) {
-	chores, err := r.whole.DialogChores()
+	chores, err := r.Store.DialogChores()
 	return jobs.Backlog{Items: chores.Timelines - chores.Reconciled}, err
 }
 
 // step proposes one command, or brings back the archived settings that it needs.
 func (r *reconciler) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
-	chores, err := r.whole.DialogChores()
+	chores, err := r.Store.DialogChores()
 	if err != nil || !r.log.continues(chores.Reconciled, chores.Timelines) {
 		return false, err
 	}

@@ -36,13 +36,13 @@ func (k *Keeper) addExpirer() *jobs.Worker {
 	e := &expirer{Keeper: k}
 	e.job = k.runner.Add(jobs.Job{
 		Name: "expiry", Level: fsm.LevelLifetimes, Clock: jobs.TrustedClock, Unshared: true, Every: k.PollInterval,
-		Unable: k.partial, MaxWaiting: maxThaws, Pending: e.pending, Step: e.step,
+		MaxWaiting: maxThaws, Pending: e.pending, Step: e.step,
 	})
 	return e.job
 }
 
 func (e *expirer) pending(now tidemark.Time) (jobs.Backlog, error) {
-	due, err := e.whole.Expiries(query.Expiry{}, now, jobs.MaxCounted)
+	due, err := e.Store.Expiries(query.Expiry{}, now, jobs.MaxCounted)
 	if len(due) == 0 {
 		return jobs.Backlog{}, err
 	}
@@ -50,7 +50,7 @@ func (e *expirer) pending(now tidemark.Time) (jobs.Backlog, error) {
 }
 
 func (e *expirer) step(ctx context.Context, now tidemark.Time) (more bool, err error) {
-	due, err := e.whole.Expiries(e.after, now, maxTrims)
+	due, err := e.Store.Expiries(e.after, now, maxTrims)
 	if err != nil {
 		return false, err
 	}
@@ -76,7 +76,7 @@ func (e *expirer) visit(ctx context.Context, batch *trims, number uint64, now ti
 	if e.job.Aside(number) {
 		return
 	}
-	switch expired, err := e.whole.Expired(number, now); {
+	switch expired, err := e.Store.Expired(number, now); {
 	case err != nil:
 		e.job.Fail(number, fmt.Errorf("timeline number %d: %w", number, err))
 	case expired.Step > expired.From:

@@ -46,10 +46,10 @@ func (k *Keeper) thawForTrim(
 	ctx context.Context, id tidemark.TimelineID, first tidemark.SeqID,
 ) (tidemark.SeqID, error) {
 	full := k.disk.Full()
-	if full == nil || k.whole == nil {
+	if full == nil {
 		return k.Archive.TrimStep(ctx, id, first, true)
 	}
-	_, _, err := k.whole.Get(id, first-1)
+	_, _, err := k.Store.Get(id, first-1)
 	step, err := k.Archive.TrimStep(ctx, id, first, !isArchived(err))
 	if isArchived(err) {
 		return 0, full

@@ -124,7 +124,7 @@ func TestTheMarksOfADeletionWaitForRoomWhileRetentionGoesOn(t *testing.T) {
 }
 
 // waitingRemains lists a full page of remains before the real ones.
-type waitingRemains struct{ wholeStore }
+type waitingRemains struct{ Store }
 
 func (waitingRemains) Remains() (left query.Remains, _ error) {
 	for i := range uint64(listedRemains) {
@@ -160,7 +160,7 @@ func TestCleanUpsThatWaitForRoomHideNoLaterOne(t *testing.T) {
 	}
 	later := fsm.CleanUp{Number: left.Timelines[0]}.Encode()
 	keeper := n.withoutRoom(func(command []byte) bool { return string(command) == string(later) })
-	keeper.whole = waitingRemains{keeper.whole}
+	keeper.Store = waitingRemains{keeper.Store}
 	if keeper.cleaner.job.Work(t.Context()) {
 		t.Error("the job does not rest")
 	}

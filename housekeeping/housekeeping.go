@@ -28,6 +28,16 @@ type Node interface {
 // use.
 type Store interface {
 	query.TimelineLister
+	scheduler
+	remainsStore
+	searchStore
+	dialogStore
+	expiryStore
+	timerStore
+	userStore
+	entryStore
+	keptIDStore
+
 	// Policies returns all retention policies, in byte order of their prefixes.
 	Policies() (policies []tidemark.Policy, applied uint64, err error)
 	// TrimPoint says what a policy lets go of a timeline, or returns tidemark.ErrTimelineNotFound.
@@ -70,7 +80,7 @@ type Options struct {
 	// number of log entries that it goes back; 0 for no bound.
 	ChangesMaxAge     time.Duration
 	ChangesMaxEntries uint64
-	// Archive takes the entries that policies archive; nil leaves them in the store. It needs a *pebblestore.Store.
+	// Archive takes the entries that policies archive; nil leaves them in the store.
 	Archive *archive.Archive
 	// Full returns an error that wraps tidemark.ErrDiskFull while the disk is nearly full, and Weigh is
 	// fsm.Machine.Weigh. Work that would grow the store then waits. Unless both are given, none does.
@@ -91,30 +101,12 @@ type Options struct {
 	Logger *slog.Logger
 }
 
-// wholeStore has what Store lacks; a *pebblestore.Store is one. Store is released, and cannot get more methods.
-type wholeStore interface {
-	scheduler
-	remainsStore
-	searchStore
-	dialogStore
-	expiryStore
-	timerStore
-	userStore
-	entryStore
-	keptIDStore
-}
-
-var errPartialStore = errors.New("it needs a *pebblestore.Store, or a Store that embeds one")
-
 // maxThaws is how many items of one job wait for the archive at a time.
 const maxThaws = 16
 
 // Keeper runs the jobs of one node. They work only while the node leads.
 type Keeper struct {
 	Options
-	// whole is the Store. If that is no wholeStore, whole is nil, and partial is the error that the jobs show.
-	whole   wholeStore
-	partial error
 	// disk is the guard that Node proposes through.
 	disk *diskguard.Guard
 
@@ -156,9 +148,6 @@ func New(o Options) *Keeper {
 	}
 	k := &Keeper{Options: o}
 	k.guardDisk()
-	if k.whole, _ = o.Store.(wholeStore); k.whole == nil {
-		k.partial = errPartialStore
-	}
 	k.runner = jobs.New(jobs.Options{
 		Node: o.Node, Level: func() uint32 { return k.Store.Level() }, Share: o.Share, Asked: o.Asked,
 		OnFailure: k.onFailure, Logger: o.Logger,
@@ -187,9 +176,6 @@ func (k *Keeper) addJobs() {
 	k.runner.Add(k.dialogIndexJob())
 	k.runner.Add(k.userIndexJob())
 }
-
-// ReferencesLeft has no effect: the state says which references are left.
-func (k *Keeper) ReferencesLeft() {}
 
 // RevisionsImported has the next round look at all revision entries again.
 func (k *Keeper) RevisionsImported() { k.revisionsImported.Store(true) }

@@ -88,15 +88,6 @@ func TestAMuteEndsWhileTheClockIsInDoubt(t *testing.T) {
 	})
 }
 
-func TestAJobSaysThatItsStoreLacksSomething(t *testing.T) {
-	t.Parallel()
-	n := newSoleNode(t, storetest.Open(t, nil))
-	k := New(Options{Node: n, Store: unscheduled{n.store}})
-	if k.statusOf("expiry").Held != errPartialStore.Error() || k.statusOf("retention").Held != "" {
-		t.Errorf("the jobs are %+v", k.Jobs())
-	}
-}
-
 func TestADroppedRunThatHangsHoldsUpNoOther(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

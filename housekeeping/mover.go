@@ -49,7 +49,7 @@ func (k *Keeper) addMover(after *jobs.Worker) *mover {
 	m := &mover{Keeper: k, turn: make(chan struct{}, 1), schedule: newSchedule(), pace: movePace{options: &k.Options}}
 	m.job = k.runner.Add(jobs.Job{
 		Name: "archiving", Level: fsm.LevelArchiveClaims, Clock: jobs.TrustedClockInPart, Every: k.Interval,
-		After: after, Unable: k.partial, Pending: m.pending, Step: m.step, Idle: m.idle,
+		After: after, Pending: m.pending, Step: m.step, Idle: m.idle,
 	})
 	return m
 }
@@ -162,7 +162,7 @@ func (m *mover) visit(ctx context.Context, number uint64) (more bool, err error)
 
 // moveRuns returns when time alone may bring more work, or 0, and whether it has left some.
 func (m *mover) moveRuns(ctx context.Context, number uint64) (due tidemark.Time, more bool, err error) {
-	id, err := m.whole.TimelineOf(number)
+	id, err := m.Store.TimelineOf(number)
 	if err != nil {
 		return 0, false, err
 	}

@@ -65,14 +65,14 @@ func (r *retention) reschedule(id tidemark.TimelineID, policy *tidemark.Policy) 
 		return nil
 	}
 	begun := timeOf(r.round.begun)
-	number, due, ok, err := r.whole.NextDue(id, policy, begun)
+	number, due, ok, err := r.Store.NextDue(id, policy, begun)
 	if ok {
 		r.schedule.add(number, due)
 	}
 	if err != nil || policy.ArchiveAfter == 0 || r.mover == nil {
 		return err
 	}
-	head, err := r.whole.Head(id)
+	head, err := r.Store.Head(id)
 	if errors.Is(err, tidemark.ErrTimelineNotFound) {
 		return nil
 	}

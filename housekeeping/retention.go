@@ -76,9 +76,7 @@ func (k *Keeper) addRetention(after *jobs.Worker) *retention {
 func (r *retention) forget(context.Context) {
 	r.memory = memory{}
 	r.backlog.Store(&jobs.Backlog{})
-	if r.whole != nil {
-		r.whole.TakeTouched(nil)
-	}
+	r.Store.TakeTouched(nil)
 }
 
 func (r *retention) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
@@ -131,7 +129,7 @@ func (r *retention) begin() error {
 	} else {
 		round.unlisted = policies
 		r.schedule = nil
-		if r.whole != nil && !round.begun.IsZero() {
+		if !round.begun.IsZero() {
 			r.schedule = newSchedule()
 		}
 	}
@@ -142,14 +140,11 @@ func (r *retention) begin() error {
 
 // addTouched adds what was written to the schedule, and reports whether that has all timelines then.
 func (r *retention) addTouched() bool {
-	if r.whole == nil {
-		return false
-	}
 	var prefixes []string
 	for i := range r.policies {
 		prefixes = append(prefixes, r.policies[i].Prefix)
 	}
-	touched, complete := r.whole.TakeTouched(prefixes)
+	touched, complete := r.Store.TakeTouched(prefixes)
 	if r.schedule == nil || !complete {
 		return false
 	}
@@ -166,7 +161,7 @@ func (r *retention) fill() error {
 		return nil
 	}
 	for ; len(round.due) > 0 && len(round.queue) < maxTrims; round.due = round.due[1:] {
-		id, err := r.whole.TimelineOf(round.due[0])
+		id, err := r.Store.TimelineOf(round.due[0])
 		if err != nil {
 			return err
 		}

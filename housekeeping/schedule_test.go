@@ -97,9 +97,6 @@ func appendTo(timeline string, id any, fanOut ...tidemark.TimelineID) []byte {
 	return fsm.Append{Draft: draft, FanOut: tidemark.FanOut{Inboxes: fanOut}}.Encode()
 }
 
-// The product's store has all that the jobs need.
-var _ wholeStore = (*pebblestore.Store)(nil)
-
 // doRound does what each Interval brings, without any backoff.
 func (k *Keeper) doRound(ctx context.Context) {
 	for _, job := range []*jobs.Worker{k.cleaner.job, k.retention.job, k.search} {
@@ -114,8 +111,15 @@ func (k *Keeper) statusOf(name string) jobs.Status {
 	return all[slices.IndexFunc(all, func(s jobs.Status) bool { return s.Name == name })]
 }
 
-// unscheduled hides what makes a store a scheduler.
+// unscheduled never knows which timelines were written, so each round lists all of them.
 type unscheduled struct{ Store }
+
+func (unscheduled) TakeTouched([]string) (numbers []uint64, complete bool) { return nil, false }
+
+// NextDue hides the store's estimates too, which the schedule relies on.
+func (unscheduled) NextDue(tidemark.TimelineID, *tidemark.Policy, tidemark.Time) (uint64, tidemark.Time, bool, error) {
+	return 0, 0, false, nil
+}
 
 // A keeper with a schedule leaves the same state after each round as one that looks at every timeline.
 //

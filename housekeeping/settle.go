@@ -34,19 +34,19 @@ type searcher struct {
 func (k *Keeper) addSearcher(after *jobs.Worker) *jobs.Worker {
 	s := &searcher{Keeper: k, stuck: map[tidemark.TimelineID]tidemark.SeqID{}}
 	s.job = k.runner.Add(jobs.Job{
-		Name: "inbox-search", Level: fsm.LevelCleanUp, Every: k.Interval, After: after, Unable: k.partial,
+		Name: "inbox-search", Level: fsm.LevelCleanUp, Every: k.Interval, After: after,
 		Pending: s.pending, Step: s.step, Idle: func(context.Context) { clear(s.stuck) },
 	})
 	return s.job
 }
 
 func (s *searcher) pending(tidemark.Time) (jobs.Backlog, error) {
-	at, err := s.whole.Search()
+	at, err := s.Store.Search()
 	return some(at.Index != 0), err
 }
 
 func (s *searcher) step(ctx context.Context, _ tidemark.Time) (more bool, err error) {
-	recorded, err := s.whole.Search()
+	recorded, err := s.Store.Search()
 	if err != nil || recorded.Index == 0 {
 		return false, err
 	}

@@ -47,13 +47,10 @@ func (l *lagLook) slows(d *tidemark.Draft) bool {
 // the removal of earlier ones has fallen behind, in its conversation or in very many. It is false for the retry of a
 // stored message, and for a sender who must be a participant and is none. It is safe for concurrent use.
 func (k *Keeper) TimersLagFor(a *fsm.Append) bool {
-	if k.whole == nil {
-		return false
-	}
 	if look := k.lookAtLag(); look == nil || !look.slows(&a.Draft) {
 		return false
 	}
-	timed, err := k.whole.StartsTimer(&a.Draft, a.Participant)
+	timed, err := k.Store.StartsTimer(&a.Draft, a.Participant)
 	return timed && err == nil // the state machine meets the error too, and reports it
 }
 
@@ -75,15 +72,15 @@ func (k *Keeper) findLagging() *lagLook {
 	if doubt != nil || k.disk.Full() != nil {
 		return look
 	}
-	overdue, _ := k.whole.DueTimers(query.Expiry{}, timeOf(now.Add(-k.PollInterval-lagTolerance)), manyLagging)
+	overdue, _ := k.Store.DueTimers(query.Expiry{}, timeOf(now.Add(-k.PollInterval-lagTolerance)), manyLagging)
 	look.oldest = make(map[tidemark.TimelineID]tidemark.SeqID, len(overdue))
 	for _, item := range overdue {
-		if due, _ := k.whole.DueMessages(item.Number, timeOf(now), 1); len(due.Messages) > 0 {
+		if due, _ := k.Store.DueMessages(item.Number, timeOf(now), 1); len(due.Messages) > 0 {
 			look.oldest[due.Timeline] = due.Messages[0].SeqID
 		}
 	}
 	if len(overdue) == manyLagging {
-		look.blame(k.whole)
+		look.blame(k.Store)
 	}
 	return look
 }

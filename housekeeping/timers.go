@@ -55,13 +55,13 @@ func (k *Keeper) addTimerRunner() *jobs.Worker {
 	}
 	r.job = k.runner.Add(jobs.Job{
 		Name: "timers", Level: fsm.LevelTerms, Clock: jobs.TrustedClock, Unshared: true, Every: k.PollInterval,
-		Unable: k.partial, MaxWaiting: maxTurns, Pending: r.pending, Step: r.step,
+		MaxWaiting: maxTurns, Pending: r.pending, Step: r.step,
 	})
 	return r.job
 }
 
 func (r *timerRunner) pending(now tidemark.Time) (jobs.Backlog, error) {
-	due, err := r.whole.DueTimers(query.Expiry{}, now, jobs.MaxCounted)
+	due, err := r.Store.DueTimers(query.Expiry{}, now, jobs.MaxCounted)
 	if len(due) == 0 {
 		return jobs.Backlog{}, err
 	}
@@ -73,7 +73,7 @@ func (r *timerRunner) step(ctx context.Context, now tidemark.Time) (more bool, e
 	if !resumes {
 		r.until = now
 	}
-	due, err := r.whole.DueTimers(r.after, r.until, stepTurns)
+	due, err := r.Store.DueTimers(r.after, r.until, stepTurns)
 	if err != nil {
 		return false, err
 	}
@@ -93,7 +93,7 @@ func (r *timerRunner) step(ctx context.Context, now tidemark.Time) (more bool, e
 
 // turn expires the first due messages of a conversation, and reports whether further ones may be due.
 func (r *timerRunner) turn(ctx context.Context, number uint64, now tidemark.Time) (more bool, err error) {
-	due, err := r.whole.DueMessages(number, now, turnEntries)
+	due, err := r.Store.DueMessages(number, now, turnEntries)
 	if err != nil {
 		return false, fmt.Errorf("timeline number %d: %w", number, err)
 	}

@@ -39,7 +39,7 @@ type userEraser struct {
 func (k *Keeper) addUserEraser() *userEraser {
 	u := &userEraser{Keeper: k}
 	job := jobs.Job{
-		Name: "user-erasure", Level: fsm.LevelUserErasure, Urgent: true, Every: k.PollInterval, Unable: k.partial,
+		Name: "user-erasure", Level: fsm.LevelUserErasure, Urgent: true, Every: k.PollInterval,
 		MaxWaiting: maxThaws, Pending: u.pending, Step: u.step, Idle: func(context.Context) { u.pass = nil },
 	}
 	if k.EraseUser == nil {
@@ -50,10 +50,10 @@ func (k *Keeper) addUserEraser() *userEraser {
 }
 
 func (u *userEraser) pending(tidemark.Time) (jobs.Backlog, error) {
-	if chores, err := u.whole.UserChores(); len(chores.Running) == 0 {
+	if chores, err := u.Store.UserChores(); len(chores.Running) == 0 {
 		return jobs.Backlog{}, err
 	}
-	count, oldest, err := u.whole.CountErasures(jobs.MaxCounted)
+	count, oldest, err := u.Store.CountErasures(jobs.MaxCounted)
 	return jobs.Counted(count, oldest), err
 }
 
@@ -66,7 +66,7 @@ func (u *userEraser) step(ctx context.Context, _ tidemark.Time) (more bool, err 
 	user := u.pass[0]
 	u.pass = u.pass[1:]
 	done := u.job.Do(ctx, user, func(ctx context.Context) error {
-		job, _, err := u.whole.Erasure(user)
+		job, _, err := u.Store.Erasure(user)
 		if err != nil || job == nil || job.Phase == erasure.Done {
 			return err
 		}
@@ -79,7 +79,7 @@ func (u *userEraser) step(ctx context.Context, _ tidemark.Time) (more bool, err 
 // beginPass takes the erasures that have not failed, and then the next ones of the others.
 func (u *userEraser) beginPass() error {
 	u.worked = false
-	chores, err := u.whole.UserChores()
+	chores, err := u.Store.UserChores()
 	if err != nil || len(chores.Running) == 0 {
 		return err
 	}
@@ -94,7 +94,7 @@ func (u *userEraser) beginPass() error {
 	if !failed {
 		return nil
 	}
-	page, err := u.whole.RunningErasures(u.retryFrom, retriedErasures)
+	page, err := u.Store.RunningErasures(u.retryFrom, retriedErasures)
 	u.retryFrom = page.Next
 	for i := range page.Jobs {
 		if job := &page.Jobs[i]; job.Outage != "" {
@@ -110,13 +110,13 @@ func (k *Keeper) userIndexJob() jobs.Job {
 		logger: k.Logger, doing: "adding older data to the index of users", done: "the index of users is complete",
 	}
 	return jobs.Job{
-		Name: "user-index", Level: fsm.LevelUserErasure, Every: k.PollInterval, Unable: k.partial,
+		Name: "user-index", Level: fsm.LevelUserErasure, Every: k.PollInterval,
 		Pending: func(tidemark.Time) (jobs.Backlog, error) {
-			chores, err := k.whole.UserChores()
+			chores, err := k.Store.UserChores()
 			return jobs.Backlog{Items: chores.Timelines - chores.Indexed}, err
 		},
 		Step: func(ctx context.Context, _ tidemark.Time) (more bool, err error) {
-			chores, err := k.whole.UserChores()
+			chores, err := k.Store.UserChores()
 			if err != nil || !log.continues(chores.Indexed, chores.Timelines) {
 				return false, err
 			}
@@ -129,16 +129,16 @@ func (k *Keeper) userIndexJob() jobs.Job {
 func (k *Keeper) erasureRecordJob() jobs.Job {
 	const keptFor = tidemark.Time(erasure.KeptFor)
 	pending := func(now tidemark.Time) (jobs.Backlog, error) {
-		chores, err := k.whole.UserChores()
+		chores, err := k.Store.UserChores()
 		if err != nil || chores.OldestEnd == 0 || chores.OldestEnd >= now-keptFor {
 			return jobs.Backlog{}, err
 		}
-		count, err := k.whole.CountEndedErasures(now-keptFor, jobs.MaxCounted)
+		count, err := k.Store.CountEndedErasures(now-keptFor, jobs.MaxCounted)
 		return jobs.Counted(count, chores.OldestEnd+keptFor), err
 	}
 	return jobs.Job{
 		Name: "erasure-records", Level: fsm.LevelUserErasure, Clock: jobs.TrustedClock, Every: k.PollInterval,
-		Unable: k.partial, Pending: pending,
+		Pending: pending,
 		Step: func(ctx context.Context, now tidemark.Time) (more bool, err error) {
 			if due, err := pending(now); err != nil || due.Items == 0 {
 				return false, err

@@ -113,7 +113,7 @@ func (c *counter) eachSent(user string, in interval, visit func(tidemark.SeqID))
 // firstVisible returns the first entry that counts for the reader of a cursor. h is the head as that reader sees it.
 func firstVisible(h *tidemark.Head, c *tidemark.Cursor) tidemark.SeqID { return max(h.First, c.Floor) }
 
-// unread counts what the reader of the cursor has not read; see tidemark.CursorPage.
+// unread counts what the reader of the cursor has not read; see query.CursorPage.
 func (v *view) unread(h *tidemark.Head, c *tidemark.Cursor) (uint64, error) {
 	from := max(c.Read+1, firstVisible(h, c))
 	if from > h.Last {

@@ -103,7 +103,7 @@ func hiderOf(reader tidemark.ReaderID) (tidemark.ReaderID, bool) {
 	return tidemark.ReaderID(user), ok && isUser(tidemark.ReaderID(user))
 }
 
-// hiddenCursor returns the view that released devices have of HiddenBefore, and false if nothing was hidden.
+// hiddenCursor returns HiddenBefore as the cursor by which devices see it, and false if nothing was hidden.
 func (c *cursorRecord) hiddenCursor() (tidemark.Cursor, bool) {
 	if c.HiddenBefore == 0 {
 		return tidemark.Cursor{}, false

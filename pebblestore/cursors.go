@@ -9,8 +9,7 @@ import (
 )
 
 const (
-	// cursorVersion is the version of a cursor with a floor. A cursor without one has recordVersion, which older
-	// programs can read.
+	// cursorVersion is the version of a cursor with a floor. A cursor without one has recordVersion.
 	cursorVersion = 2
 	// stampedVersion is that of a cursor that lies among those of a deleted timeline.
 	stampedVersion = 3

@@ -8,7 +8,7 @@ import (
 	"tidemark"
 )
 
-// Released devices mute a conversation by a message in settings/USER, also before a join and beyond a removal. That
+// A device may mute a conversation by a message in settings/USER, also before a join and beyond a removal. That
 // message therefore stays the only way to mute, and the table of mutes has the newest one for each conversation.
 
 const (
@@ -54,7 +54,7 @@ func (m *Mute) Draft() tidemark.Draft {
 }
 
 // muteOf is the inverse of Draft. It returns false for any other message. An end that is no time is no end, as it is
-// to a released device.
+// to a device.
 func muteOf(settings tidemark.TimelineID, d *tidemark.Draft) (m Mute, ok bool) {
 	id, ok := strings.CutPrefix(d.Type, tidemark.MuteTypePrefix)
 	if !ok {

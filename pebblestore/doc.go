@@ -58,7 +58,7 @@
 //	                                      first seq uvarint: a participation that has ended
 //	0x1f  number u64                      remains of a deleted timeline; see remains.go
 //	0x20  number u64  last seq u64        run without users and ids: it was dropped, and references to it may count
-//	0x21                                  state of the dialogs; see dialogreconcile.go
+//	0x21                                  state of the dialogs; see upgradedialogs.go
 //	0x22  user                            journal of the user's dialogs
 //	0x23  length u8  user  number u64     nothing: the polled dialogs of a user
 //	0x24  number u64  timeline id         mute, under the number of its user's settings

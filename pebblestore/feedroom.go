@@ -11,7 +11,7 @@ import (
 
 // The change feed is bounded by a number of log entries. From DialogLevel on, only those count that have changed more
 // than dialogs, so acknowledgements do not use up the room of messages. Each record has the count so far: its ordinal.
-// That of an older record is its log index.
+// A record from below that level has its log index as its ordinal.
 
 // countedChangesVersion is the version of a record of changes that has its ordinal.
 const countedChangesVersion = 2

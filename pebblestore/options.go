@@ -56,13 +56,6 @@ type Options struct {
 	// tables pile up, and at some number writes stop. It must not block.
 	OnBackgroundError func(error)
 
-	// Deprecated: Use MemtableBytes, which this replaces unless it is 0.
-	MemTableBytes uint64
-	// Deprecated: Use FilterBytes, which this replaces unless it is 0.
-	IDFilterBytes int64
-	// Deprecated: It has no effect. ResidentBytes bounds the heads that the writer remembers.
-	HeadCacheEntries int
-
 	// tune, if not nil, changes the options of the engine, for measurements.
 	tune func(*engine.Options)
 }
@@ -106,7 +99,6 @@ func (o *Options) engine() engine.Options {
 		Fatal: o.Fatal, OnDiskSlow: o.OnDiskSlow, OnBackgroundError: o.OnBackgroundError,
 		DeferCompactions: o.DeferCompactions,
 	}
-	o.takeDeprecated(&options)
 	if o.tune != nil {
 		o.tune(&options)
 	}

@@ -75,7 +75,6 @@ func (s *Store) PinnedPart(ctx context.Context, id string, after []byte, max int
 	hash.Sum(part.Digest[:0])
 	if part.Records > 0 {
 		part.LastDescription, err = v.describeKey(part.Last)
-		part.LastIs = part.LastDescription
 	}
 	return part, err
 }

@@ -138,7 +138,7 @@ func (v *view) policies() (policies []tidemark.Policy, err error) {
 }
 
 // TrimPoint returns what the policy removes from a timeline at the time now of the cluster clock. For a limit in
-// bytes it reads at most tidemark.MaxTrimMessages entries, so there may be more to trim afterwards. It returns
+// bytes it reads at most raftlog.MaxTrimMessages entries, so there may be more to trim afterwards. It returns
 // ErrTimelineNotFound if the timeline no longer exists.
 func (s sight) TrimPoint(
 	id tidemark.TimelineID, p *tidemark.Policy, now tidemark.Time,

@@ -9,7 +9,7 @@ import (
 )
 
 // A run whose object cannot be read any more can be given up. Its record stays, because the index of senders still
-// counts its entries. They read as compacted entries, which released clients accept without recomputing their digests.
+// counts its entries. They read as compacted entries, which clients accept without recomputing their digests.
 
 // lostRunVersion is the version of the record of a run that was given up.
 const lostRunVersion = 2

@@ -17,14 +17,8 @@ type sight struct {
 
 // SeenBy returns the store as a viewer sees it.
 func (s *Store) SeenBy(viewer query.Viewer) query.Sight {
-	return viewerSight{sight{store: s, viewer: &viewer}}
+	return sight{store: s, viewer: &viewer}
 }
-
-// viewerSight is a type of its own, so that Source is no method of Store.
-type viewerSight struct{ sight }
-
-// Source returns the *Store. Through it, rpc/internal/wholestore reaches the methods that a wrapper does not forward.
-func (s viewerSight) Source() any { return s.store }
 
 func (s sight) view() (*view, error) {
 	v, err := s.store.view()

@@ -24,14 +24,6 @@ type Snapshot struct {
 // Applied returns the applied record of the state that the snapshot holds.
 func (s *Snapshot) Applied() raftlog.Applied { return s.applied }
 
-// OmitGrace leaves the archive's grace out of the header, which programs below feature level 15 can then read. The
-// state keeps it. OmitGrace must be called before the first Read.
-func (s *Snapshot) OmitGrace() {
-	announced := s.applied
-	announced.ArchiveGrace = 0
-	s.Announce(appendApplied(nil, &announced))
-}
-
 // OpenSnapshot opens a consistent copy of the store for streaming, and makes the store durable up to it. Its
 // cost grows with the number of tables, and not with their size. The copy takes no room until the store drops
 // tables.

@@ -153,13 +153,12 @@ func (m *memberChanges) promote(ctx context.Context, id string) error {
 // checkPace returns an error unless a member keeps up.
 func (m *memberChanges) checkPace(ctx context.Context, member raft.Server) (err error) {
 	m.cfg.untilMeasured(ctx, func() bool {
-		commit := m.raft.CommitIndex()
 		var info peer.Info
 		if info, err = m.peers.askInfo(ctx, string(member.ID), string(member.Address)); err != nil {
 			return true
 		}
-		if why := m.cfg.whyBehind(&info, commit); why != "" {
-			err = fmt.Errorf("%s does not keep up: %s", member.ID, why)
+		if info.Behind != "" {
+			err = fmt.Errorf("%s does not keep up: %s", member.ID, info.Behind)
 		}
 		return err == nil
 	})
@@ -271,7 +270,6 @@ func (m *memberChanges) checkQuorum(ctx context.Context, next []raft.Server, wha
 
 // countVoters returns how many of the voters answer, and how many of those keep up. This node does both.
 func (m *memberChanges) countVoters(ctx context.Context, voters []raft.Server) (alive, keeping int) {
-	commit := m.raft.CommitIndex()
 	infos := m.peers.survey(ctx, raft.Configuration{Servers: voters})
 	for _, v := range voters {
 		info, answers := infos[string(v.ID)]
@@ -279,7 +277,7 @@ func (m *memberChanges) countVoters(ctx context.Context, voters []raft.Server) (
 			continue
 		}
 		alive++
-		if !answers || m.cfg.whyBehind(&info, commit) == "" {
+		if !answers || info.Behind == "" {
 			keeping++
 		}
 	}

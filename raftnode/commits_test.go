@@ -13,7 +13,6 @@ import (
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/commits"
 	"tidemark/raftnode/logstore"
-	"tidemark/raftnode/peer"
 )
 
 // slowTimer is the CommitTimeout of a timedCluster.
@@ -37,11 +36,11 @@ func timedCluster(t *testing.T, size int, tune func(*Config)) (c *testCluster, l
 	return c, leader
 }
 
-// connectQuestions waits until the leader and its followers can ask each other, if they take questions.
+// connectQuestions waits until the leader and its followers can ask each other.
 func (c *testCluster) connectQuestions(leader *testNode) {
 	c.t.Helper()
 	connected := func(from, to *testNode) bool {
-		return to.cfg.withoutQuestions || from.questions.Get(to.id, to.address) != nil
+		return from.questions.Get(to.id, to.address) != nil
 	}
 	for _, node := range c.followers(leader) {
 		eventually(c.t, node.id+" is connected", func() bool { return connected(node, leader) && connected(leader, node) })
@@ -195,28 +194,6 @@ func testFollowerAppliesNothingThatItsLeaderHasNotSynced(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.agree()
-}
-
-// The read index of an older leader may not be on its disk, so its followers wait for the timer.
-func TestFollowerLearnsNothingFromAnOlderLeader(t *testing.T) {
-	bubble.Run(t, testFollowerLearnsNothingFromAnOlderLeader)
-}
-
-func testFollowerLearnsNothingFromAnOlderLeader(t *testing.T) {
-	c, leader := timedCluster(t, 3, func(cfg *Config) { cfg.withoutQuestions = cfg.NodeID == "n1" })
-	for _, node := range c.followers(leader) {
-		defer node.FollowCommits()()
-		before := counterValue(t, node.metrics.learnedFromReads)
-		for range 5 {
-			timeToRead(t, node, mustPropose(t, leader))
-		}
-		if learned := counterValue(t, node.metrics.learnedFromReads) - before; learned != 0 {
-			t.Errorf("%s has learned %v commits", node.id, learned)
-		}
-	}
-	if refused := counterValue(t, leader.metrics.refusals.WithLabelValues(peer.ReasonKind.String())); refused != 0 {
-		t.Errorf("the older node has refused %v connections", refused)
-	}
 }
 
 func TestCommitsAreAnnouncedToFollowersWithStreams(t *testing.T) {

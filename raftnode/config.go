@@ -15,6 +15,7 @@ import (
 	"tidemark/internal/failstop/ending"
 	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
+	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/raftlogger"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
@@ -181,8 +182,6 @@ type Config struct {
 
 	// wrapLog, if set, lets a test wrap the log that Raft sees.
 	wrapLog func(raft.LogStore) raft.LogStore
-	// withoutQuestions lets a test run a node that takes no small questions, as older versions do.
-	withoutQuestions bool
 }
 
 // DefaultConfig returns the default numbers of a node, each with its reason.
@@ -195,8 +194,8 @@ func DefaultConfig() Config {
 		HeartbeatTimeout:   2 * time.Second,
 		ElectionTimeout:    2 * time.Second,
 		LeaderLeaseTimeout: 2 * time.Second,
-		// Unless a follower asks, it learns of the last commit only this much later. Local reads lag by that, and
-		// under an older leader all reads wait for it: 5 to 10 ms, instead of 50 to 100 with the library's default.
+		// Unless a follower asks, it learns of the last commit only this much later. Local reads lag by that: 5
+		// to 10 ms, instead of 50 to 100 with the library's default.
 		// An idle leader does not repeat it that often; see peer.TransportConfig.Rest.
 		CommitTimeout: 5 * time.Millisecond,
 		// At full load, the log grows by some 100 MB beyond TrailingBytes in this time.
@@ -365,3 +364,7 @@ func (c *Config) raftConfig(notify chan<- bool) *raft.Config {
 	rc.NoLegacyTelemetry = true
 	return rc
 }
+
+// Campaign describes an election that this node starts early: Node starts it because Leader, the leader of Term, is
+// gone. Leader is empty if none was known. Cause is "dead", "resigned", "silent" or "leaderless".
+type Campaign = election.Campaign

@@ -26,14 +26,14 @@ func (n *Node) CheckDiskSpace(ctx context.Context) error {
 	defer cancel()
 	c, commit := n.members.configuration(), n.raft.CommitIndex()
 	infos := n.peers.surveyVoters(ctx, c)
-	infos[n.cfg.NodeID] = peer.Info{DiskLow: n.retention.isDiskLow(), JudgesPace: true} // it answers, so it counts
+	infos[n.cfg.NodeID] = peer.Info{DiskLow: n.retention.isDiskLow()} // it answers, so it counts
 	var short []string
 	roomy, all := 0, membership.Voters(c)
 	for _, v := range all {
 		switch info, answers := infos[string(v.ID)]; {
 		case info.DiskLow:
 			short = append(short, string(v.ID))
-		case answers && info.CommitStall == "" && n.cfg.whyBehindNow(&info, commit) == "":
+		case answers && info.CommitStall == "" && whyBehindNow(&info, commit) == "":
 			roomy++
 		}
 	}

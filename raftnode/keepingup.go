@@ -84,24 +84,15 @@ func (p *pace) run() {
 	}
 }
 
-// whyBehind says why another member does not keep up; it is empty if it does. commit is this node's commit index
-// from before the member answered.
-func (c *Config) whyBehind(info *peer.Info, commit uint64) string {
-	if info.JudgesPace {
-		return info.Behind
-	}
-	// Older versions report no verdict.
-	return cmp.Or(info.NotServingReason, c.lacksEntries(info, commit))
-}
-
-// whyBehindNow is whyBehind for a caller that cannot wait until a member that has just started has measured its
-// staleness. Such a member counts if it lacks next to nothing.
-func (c *Config) whyBehindNow(info *peer.Info, commit uint64) string {
-	unmeasured := info.JudgesPace && info.Staleness == 0 && !info.ReceivesSnapshot
+// whyBehindNow says why another member does not keep up, for a caller that cannot wait until a member that has just
+// started has measured its staleness. Such a member counts if it lacks next to nothing. commit is this node's commit
+// index from before the member answered.
+func whyBehindNow(info *peer.Info, commit uint64) string {
+	unmeasured := info.Staleness == 0 && !info.ReceivesSnapshot
 	if unmeasured && info.AppliedIndex+trailingEntries >= commit {
 		return ""
 	}
-	return c.whyBehind(info, commit)
+	return info.Behind
 }
 
 // lacksEntries is empty unless a member lags by more than PromoteMaxLag entries.

@@ -2,7 +2,6 @@ package raftnode
 
 import (
 	"context"
-	"errors"
 	"net"
 	"sync"
 	"time"
@@ -18,21 +17,8 @@ import (
 func (n *Node) Leader() (cluster.Leader, bool) { return n.leader.known() }
 
 // DialLeader connects to the API of a leader, through the port that members use among each other.
-// If the leader runs a version that refuses such connections, DialLeader uses its client address.
 func (n *Node) DialLeader(ctx context.Context, leader cluster.Leader) (net.Conn, error) {
-	conn, err := n.mux.Dial(ctx, peer.KindAPI, leader.ID, leader.RaftAddress)
-	refused, _ := errors.AsType[*peer.RefusedError](err)
-	if refused == nil || refused.Reason != peer.ReasonKind {
-		return conn, err
-	}
-	address := leader.ClientAddress
-	if address == "" { // it becomes known a moment after the leader
-		info, err := n.peers.askInfo(ctx, leader.ID, leader.RaftAddress)
-		if address = info.ClientAddress; err != nil {
-			return nil, err
-		}
-	}
-	return (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	return n.DialMember(ctx, leader.ID, leader.RaftAddress)
 }
 
 // MemberAddress returns the Raft address of a member. It reports false if this node knows no such member.

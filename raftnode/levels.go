@@ -15,14 +15,17 @@ import (
 	"tidemark/raftnode/peer"
 )
 
-// Levels describes the feature levels of the state machine. A level stands for commands that older
-// versions do not understand: they would stop at such an entry. The leader therefore raises the
+// Levels describes the feature levels of the state machine. A level stands for commands at which a
+// program with a lower one would stop. The leader therefore raises the
 // level only when every member has reported that it supports it. Commands of a level may be
 // proposed only once the state machine has that level. The level is part of the log and never
 // decreases.
 type Levels struct {
 	// Supported is the highest level that this program understands.
 	Supported uint32
+	// Base is the level that every member must support. A member that does not answer is taken to support it, so that it
+	// cannot keep a majority from serving. One that does not support it stops at the entry that raises the level.
+	Base uint32
 	// InForce returns the level of the state machine.
 	InForce func() uint32
 	// Raise encodes the command that raises the level.
@@ -33,11 +36,8 @@ type Levels struct {
 	NamedFrom uint32
 }
 
-// firstLevel is the level of members that do not report one.
-const firstLevel = 1
-
-// raiseLevelInterval is how often a leader asks again while a member does not answer or runs an
-// older version.
+// raiseLevelInterval is how often a leader asks again while a member does not answer or supports
+// only a lower level.
 const raiseLevelInterval = time.Second
 
 // upgrader brings the replicated state up to what all members understand: its feature level, and its cluster id.
@@ -92,8 +92,7 @@ func (u *upgrader) raiseLevel() {
 	u.logger.Info("raised the feature level: all members understand it", "level", level)
 }
 
-// commonLevel returns the highest level that all members support, or the level in force if one does
-// not answer.
+// commonLevel returns the highest level that all members support, or at most Levels.Base if one does not answer.
 func (u *upgrader) commonLevel() uint32 {
 	c := u.members.configuration()
 	infos := u.peers.survey(u.ctx, c)
@@ -104,9 +103,9 @@ func (u *upgrader) commonLevel() uint32 {
 		}
 		info, answered := infos[string(server.ID)]
 		if !answered {
-			return u.cfg.Levels.InForce()
+			info.Level = u.cfg.Levels.Base
 		}
-		level = min(level, max(info.Level, firstLevel))
+		level = min(level, info.Level)
 	}
 	return level
 }
@@ -124,7 +123,9 @@ func (l *Levels) heldBy(members []cluster.Member, infos map[string]peer.Info) st
 		}
 		if !m.Reachable {
 			reasons = append(reasons, name+" does not answer")
-		} else if max(infos[m.ID].Level, firstLevel) < l.Supported {
+		} else if level := infos[m.ID].Level; level < l.Base {
+			reasons = append(reasons, name+" runs version "+m.Version+", which is too old to serve beside this one")
+		} else if level < l.Supported {
 			reasons = append(reasons, name+" runs version "+m.Version)
 		}
 	}
@@ -137,7 +138,7 @@ func (l *Levels) heldBy(members []cluster.Member, infos map[string]peer.Info) st
 
 // understands reports whether a member that supports level may vote in this cluster.
 func (l *Levels) understands(level uint32) bool {
-	return l.InForce == nil || max(level, firstLevel) >= l.InForce()
+	return l.InForce == nil || level >= l.InForce()
 }
 
 // firstCommand returns the first command of a leadership. It is a Noop, or it names a restored
@@ -155,8 +156,8 @@ func (c *Config) canName() bool {
 	return levels.Name != nil && levels.InForce() >= levels.NamedFrom && c.Machine.Applied().History.Cluster.IsZero()
 }
 
-// nameCluster gives the cluster an id if an older version formed it without one, or if it was
-// restored from the backup of such a cluster. Once the state machine has the id, the node records
+// nameCluster gives the cluster an id if its data is from below Levels.NamedFrom, and has none. Once
+// the state machine has the id, the node records
 // it in its directory.
 func (u *upgrader) nameCluster() {
 	for {

@@ -12,7 +12,8 @@ import (
 )
 
 // A cluster is raised to a feature level when the last of its members supports it and answers, and
-// not before. A member that does not support it cannot become a voter.
+// not before, except that a silent member does not keep it below the base level.
+// A member that does not support it cannot become a voter.
 func TestLevelIsRaisedWhenAllMembersSupportIt(t *testing.T) {
 	bubble.Run(t, testLevelIsRaisedWhenAllMembersSupportIt)
 }
@@ -34,18 +35,21 @@ func testLevelIsRaisedWhenAllMembersSupportIt(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 3, func(cfg *Config) {
 		machine := cfg.Machine.(*fakeMachine)
 		cfg.Levels = Levels{
-			Supported: supported[cfg.NodeID].Load(), InForce: func() uint32 { return inForce(machine) },
+			Supported: supported[cfg.NodeID].Load(), Base: 2, InForce: func() uint32 { return inForce(machine) },
 			Raise: func(level uint32) []byte { return []byte("level " + string(rune('0'+level))) },
 		}
 	})
 	raised := func(id string) uint32 { return inForce(c.nodes[id].machine) }
 	leader := c.leader()
-	if level := leader.upgrader.commonLevel(); leader.id != "n3" && level != 1 {
+	if level := leader.upgrader.commonLevel(); level != 1 {
 		t.Errorf("with a member of level 1 the common level is %d", level)
 	}
+	eventually(t, "the status names the member", func() bool {
+		return strings.Contains(c.nodes["n1"].Status(testContext(t)).UpgradeHeld, "too old")
+	})
 	c.stop("n3")
-	leader = c.leader()
-	if level := leader.upgrader.commonLevel(); level != 1 {
+	eventually(t, "two of three have the base level", func() bool { return raised("n1") == 2 && raised("n2") == 2 })
+	if level := c.leader().upgrader.commonLevel(); level != 2 {
 		t.Errorf("with a member that does not answer the common level is %d", level)
 	}
 	supported["n3"].Store(3)

@@ -148,16 +148,3 @@ func testRoundCountsNoAnswerToAnEarlierOne(t *testing.T) {
 		t.Errorf("got the read index %d, %v", index, err)
 	}
 }
-
-func TestRoundsBesideOlderNodes(t *testing.T) { bubble.Run(t, testRoundsBesideOlderNodes) }
-
-func testRoundsBesideOlderNodes(t *testing.T) {
-	c, leader := timedCluster(t, 5, func(cfg *Config) { cfg.withoutQuestions = cfg.NodeID > "n2" })
-	before := counterValue(t, leader.metrics.reads.GRPCQuestions)
-	for _, node := range c.nodes {
-		timeToRead(t, node, mustPropose(t, leader))
-	}
-	if counterValue(t, leader.metrics.reads.GRPCQuestions) == before {
-		t.Error("the leader has found a majority without an older node")
-	}
-}

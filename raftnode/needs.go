@@ -83,7 +83,7 @@ func (m *memberNeeds) update(infos map[string]peer.Info, applied uint64) {
 	m.known = known
 	m.keepUp, m.postponed = map[string]bool{}, ""
 	for id, info := range infos {
-		m.keepUp[id] = m.cfg.whyBehind(&info, applied) == ""
+		m.keepUp[id] = info.Behind == ""
 		m.postponed = cmp.Or(m.postponed, info.PostponedSnapshots[m.cfg.NodeID])
 	}
 }

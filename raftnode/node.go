@@ -291,7 +291,6 @@ func (n *Node) listen() error {
 		OnDialed:    n.reachability.onDialed,
 		OnNotice:    n.fence.onNotice,
 		Locate:      n.addresses.locate,
-		Questions:   !n.cfg.withoutQuestions,
 		TLS:         secured,
 		Listener:    n.cfg.Listener,
 		DialContext: n.cfg.DialContext,

@@ -91,7 +91,6 @@ func (n *Node) info() peer.Info {
 		Drained:       n.drained.Load(),
 		Standby:       n.IsStandby(),
 		Behind:        n.pace.reason(),
-		JudgesPace:    true,
 
 		ReceivesSnapshot: transfer.ReceivesSnapshot,
 		SnapshotBytes:    transfer.SnapshotBytes,

@@ -21,7 +21,7 @@ import (
 //
 //	"TMRESUME"  bytes received u64  their CRC-32C u32
 //
-// Former versions name nothing, and get a whole snapshot. So does a receiver that has restarted.
+// A receiver that has restarted names nothing, and gets a whole snapshot.
 
 const (
 	resumeMagic       = "TMRESUME"

@@ -88,7 +88,7 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 			m.ClientAddress, m.HTTPAddress = info.ClientAddress, info.HTTPAddress
 			m.AppliedIndex, m.LastLogIndex = info.AppliedIndex, info.LastIndex
 			m.Stalled = info.CommitStall != "" && m.ID != n.cfg.NodeID // NotServing speaks for this node
-			m.Behind = n.cfg.whyBehind(&info, s.CommitIndex)
+			m.Behind = info.Behind
 			m.Transfer = cluster.Transfer(info.Transfer)
 		} else {
 			m.Unreachable = failures[m.ID].Error()

@@ -121,7 +121,7 @@ func (l *leadership) fittest(ctx context.Context, c raft.Configuration, id strin
 		if !ok || id != "" && string(v.ID) != id {
 			continue
 		}
-		why := l.cfg.whyBehindNow(&info, commit)
+		why := whyBehindNow(&info, commit)
 		if r := l.reluctance(&info, why != ""); best.ID == "" || r < least || r == least && info.LastIndex > longest {
 			best, behind = v, why
 			longest, least = info.LastIndex, r
@@ -135,7 +135,7 @@ func (l *leadership) firstFit(ctx context.Context, ids []string) string {
 	commit := l.raft.CommitIndex()
 	infos := l.peers.surveyVoters(ctx, l.members.configuration())
 	for _, id := range ids {
-		if info, ok := infos[id]; ok && l.reluctance(&info, l.cfg.whyBehindNow(&info, commit) != "") == 0 {
+		if info, ok := infos[id]; ok && l.reluctance(&info, whyBehindNow(&info, commit) != "") == 0 {
 			return id
 		}
 	}

@@ -181,8 +181,8 @@ func parseCan(req *tidemarkv1.CanRequest) (service.CanRequest, error) {
 	}, nil
 }
 
-// toCanResponse keeps the verbs of participants apart. An older gateway would take them for a right to the whole
-// timeline, and for good.
+// toCanResponse keeps the verbs of participants apart. They hold only for a part of the timeline, and only until a
+// removal.
 func toCanResponse(d service.Decision) *tidemarkv1.CanResponse {
 	reply := &tidemarkv1.CanResponse{Verbs: d.Verbs.Names(), ParticipantVerbs: d.ParticipantVerbs.Names()}
 	if d.Participant.Role != 0 {

@@ -10,6 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
@@ -253,7 +254,7 @@ type appendRequest struct {
 }
 
 // usualFrameBytes is the size up to which a request is decoded without a count of its parts. It cannot have many.
-const usualFrameBytes = 2 * MaxRequestParts
+const usualFrameBytes = 2 * requests.MaxRequestParts
 
 var appendStreamRequestType = (*tidemarkv1.AppendStreamRequest)(nil).ProtoReflect().Descriptor()
 
@@ -262,7 +263,7 @@ func (r *appendRequest) unmarshal(data mem.BufferSlice) error {
 	defer buffer.Free()
 	r.bytes = int64(buffer.Len())
 	if buffer.Len() > usualFrameBytes {
-		if r.tooLarge = CheckParts(buffer.ReadOnlyData(), appendStreamRequestType); r.tooLarge != nil {
+		if r.tooLarge = requests.CheckParts(buffer.ReadOnlyData(), appendStreamRequestType); r.tooLarge != nil {
 			return nil
 		}
 	}

@@ -22,10 +22,9 @@ func (s *Server) Backup(
 		return err
 	}
 	options := service.BackupOptions{
-		After:     after,
-		Stale:     req.GetAllowStale(),
-		WithGrace: len(metadata.ValueFromIncomingContext(stream.Context(), wire.BackupGraceKey)) > 0,
-		Reported:  len(metadata.ValueFromIncomingContext(stream.Context(), wire.BackupReportKey)) > 0,
+		After:    after,
+		Stale:    req.GetAllowStale(),
+		Reported: len(metadata.ValueFromIncomingContext(stream.Context(), wire.BackupReportKey)) > 0,
 	}
 	return s.service.BackupWith(stream.Context(), options,
 		func(chunk []byte) error { return stream.Send(&tidemarkv1.BackupResponse{Chunk: chunk}) })

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
 )
 
@@ -40,8 +41,8 @@ func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
 	}
 	whole := data.MaterializeToBuffer(wire.Buffers)
 	defer whole.Free()
-	err := CheckParts(whole.ReadOnlyData(), m.ProtoReflect().Descriptor())
-	if err == ErrTooManyParts {
+	err := requests.CheckParts(whole.ReadOnlyData(), m.ProtoReflect().Descriptor())
+	if err == requests.ErrTooManyParts {
 		m.ProtoReflect().SetUnknown(tooManyParts)
 	} else if invalid, ok := errors.AsType[*tidemark.InvalidError](err); ok {
 		m.ProtoReflect().SetUnknown(markOf(tooManyValues + invalid.Field))
@@ -58,12 +59,12 @@ func refusalOfCodec(req proto.Message) error {
 	case bytes.Equal(mark, undecodable):
 		return errUndecodable
 	case bytes.Equal(mark, tooManyParts):
-		return ErrTooManyParts
+		return requests.ErrTooManyParts
 	case len(mark) > 0:
 		// A client may send such a mark itself, so only a valid name is repeated.
 		_, field, _ := bytes.Cut(mark, []byte(tooManyValues))
 		if protoreflect.Name(field).IsValid() && len(mark) < maxMarkBytes {
-			return TooManyValues(string(field))
+			return requests.TooManyValues(string(field))
 		}
 	}
 	return nil

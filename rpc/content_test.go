@@ -2,7 +2,6 @@ package rpc_test
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -12,11 +11,7 @@ import (
 	"google.golang.org/protobuf/reflect/protorange"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
-	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -112,29 +107,6 @@ func testInspectShowsNoContent(t *testing.T) {
 		if len(list.GetTimelines()) != want || int(counted.GetCount()) != want {
 			t.Errorf("without content %v: got %v and %v, want %d", without, list, counted, want)
 		}
-	}
-}
-
-// behind is a store whose cluster has not reached a feature level.
-type behind struct {
-	service.Store
-	level uint32
-}
-
-func (b behind) Level() uint32 { return min(b.Store.Level(), b.level-1) }
-
-// A node of an older version would stop at a grant with the verb.
-func TestInspectWaitsForItsLevel(t *testing.T) { bubble.Run(t, testInspectWaitsForItsLevel) }
-func testInspectWaitsForItsLevel(t *testing.T) {
-	c := rpctest.Start(t, 1, rpctest.Options{Secure: true, Server: func(_ string, o *rpc.Options) {
-		o.Store = behind{o.Store, fsm.LevelInspect}
-	}})
-	key := must(c.Certificates.FirstKey(within(t), c.Addresses(), network(t)))(t)
-	admin := must(key.Client(c.Addresses(), network(t)))(t)
-	defer admin.Close()
-	_, err := admin.Access().Grant(within(t), tidemark.Grant{Subject: "a", Verbs: tidemark.VerbInspect})
-	if !errors.Is(err, tidemark.ErrUpgradeIncomplete) {
-		t.Errorf("got %v", err)
 	}
 }
 

@@ -17,8 +17,6 @@ import (
 
 // Ack implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Ack(ctx context.Context, req *tidemarkv1.AckRequest) (*tidemarkv1.AckResponse, error) {
-	// The request may be forwarded to a leader of a version that does not know this field.
-	req.PartialSuccess = req.PartialSuccess && s.service.PartialAcks()
 	return write(ctx, s, req, parseAck, (*service.Service).Ack, toAckResponse, (*leaderConnection).Ack)
 }
 

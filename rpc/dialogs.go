@@ -138,12 +138,10 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 		}
 		if list.Previews != nil {
 			dialogs[i].Preview = toPreview(&list.Previews[i])
-			if list.KnowsTimers {
-				addTerms(dialogs[i], &list.Previews[i])
-				dialogs[i].Channel = d.Channel
-				dialogs[i].QuietReactions = d.QuietReactions
-				dialogs[i].ReactionLimits = wire.ReactionLimits(d.ReactionLimits)
-			}
+			addTerms(dialogs[i], &list.Previews[i])
+			dialogs[i].Channel = d.Channel
+			dialogs[i].QuietReactions = d.QuietReactions
+			dialogs[i].ReactionLimits = wire.ReactionLimits(d.ReactionLimits)
 			if digest := &list.Previews[i].LastDigest; *digest != (tidemark.Digest{}) {
 				dialogs[i].Digest = digest[:]
 			}
@@ -152,7 +150,7 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 	return dialogs
 }
 
-// addTerms adds what a dialog with a preview has from fsm.LevelTerms on.
+// addTerms adds what a dialog with a preview has beside it.
 func addTerms(d *tidemarkv1.Dialog, p *query.Preview) {
 	d.TimerSeconds = new(uint32(tidemark.TimerOf(d.GetPreview().GetAttributes()) / time.Second))
 	d.SettingsVersion = p.Counts.Settings
@@ -177,7 +175,7 @@ func (s *Server) GetUnread(
 		func(list service.UnreadList) *tidemarkv1.GetUnreadResponse {
 			reply := &tidemarkv1.GetUnreadResponse{
 				Position: list.Position.Token(), AppliedIndex: list.AppliedIndex,
-				History: toHistory(list.Position.History), KnowsMessages: list.KnowsMessages,
+				History: toHistory(list.Position.History), KnowsMessages: true,
 			}
 			for i := range list.Users {
 				reply.Users = append(reply.Users, toUserUnread(&list.Users[i], req.GetUsers()[i]))

@@ -11,7 +11,6 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/fsm"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/wait"
 	"tidemark/rpc"
@@ -121,7 +120,7 @@ func TestAFollowerForwardsThatAnEditIsWhole(t *testing.T) {
 func TestEditsAreWholeBelowTheirLevel(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		c, ctx := startSecureWith(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
-			o.Store = behind{o.Store, fsm.LevelPartialEdits}
+			o.Store = atBaseLevel(o.Store)
 		}}).admin, within(t)
 		must(c.Append(ctx, photo("t")))(t)
 		_, err := c.Revise(ctx, "t", 1, saying("the"), client.RemoveAttributes("file"))

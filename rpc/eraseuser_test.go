@@ -9,11 +9,9 @@ import (
 	"tidemark/internal/testbed/bubble"
 )
 
-// Each attempt is interrupted one step later than the one before it. In an older cluster, the client does the work.
+// Each attempt is interrupted one step later than the one before it.
 func TestEraseUserResumes(t *testing.T) {
-	for name, start := range map[string]func(*testing.T) *secureCluster{"job": startMessenger, "calls": startOlder} {
-		t.Run(name, func(t *testing.T) { bubble.Run(t, func(t *testing.T) { testEraseUserResumes(t, start(t)) }) })
-	}
+	bubble.Run(t, func(t *testing.T) { testEraseUserResumes(t, startMessenger(t)) })
 }
 
 func testEraseUserResumes(t *testing.T, c *secureCluster) {

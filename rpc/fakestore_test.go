@@ -18,6 +18,9 @@ type fakeStore struct {
 	query.TagSight
 	service.ParticipantStore
 	service.DialogStore
+	service.UserStore
+	query.ThreadSight
+	query.ReceiptSight
 	ranges atomic.Pointer[query.Range]
 	pulls  atomic.Pointer[query.SyncQuery]
 	// read answers Read; nil gives the ten messages' head and no message.
@@ -32,6 +35,19 @@ type fakeStore struct {
 
 func (s *fakeStore) AlwaysFansOut(tidemark.TimelineID) (bool, error) { return false, s.recipientsErr }
 func (*fakeStore) WatchDialogs(func([]query.DialogNews))             {}
+
+func (*fakeStore) IsQuietReaction(*tidemark.Draft) (bool, error) { return false, nil }
+func (*fakeStore) ThreadReach(tidemark.TimelineID, tidemark.SeqID, ...tidemark.SeqID) (r query.ThreadReach, _ error) {
+	return r, nil
+}
+func (*fakeStore) Expiries(query.Expiry, tidemark.Time, int) ([]query.Expiry, error) { return nil, nil }
+func (*fakeStore) DueTimers(query.Expiry, tidemark.Time, int) ([]query.Expiry, error) {
+	return nil, nil
+}
+
+func (*fakeStore) ReceiptsFrom(tidemark.TimelineID, tidemark.Principal) (tidemark.SeqID, error) {
+	return 0, nil
+}
 
 // No timeline of it has participants, so each viewer sees all of them.
 func (s *fakeStore) SeenBy(query.Viewer) query.Sight { return s }

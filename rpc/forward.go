@@ -68,9 +68,6 @@ func write[Q, C, T, R any](
 	if !errors.As(err, &elsewhere) {
 		return nil, err
 	}
-	if err := s.suitLeader(ctx, req); err != nil {
-		return nil, err
-	}
 	method, _ := grpc.Method(ctx)
 	return forwardTo(ctx, s, elsewhere.Leader, s.metrics.nameOf(method), req, forward)
 }

@@ -13,7 +13,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
@@ -241,30 +240,4 @@ func testServerOptionsAreASeam(t *testing.T) {
 			func(context.Context, any, *grpc.UnaryServerInfo, grpc.UnaryHandler) (any, error) { return nil, denied })}
 	})
 	wantInvalid(t, call(testContext(t), d, anAppend(nil)), "token", "missing")
-}
-
-// During an upgrade the leader may be of a version that refuses the field for partial acknowledgements.
-func TestPartialAcksWaitForTheLevel(t *testing.T) { bubble.Run(t, testPartialAcksWaitForTheLevel) }
-func testPartialAcksWaitForTheLevel(t *testing.T) {
-	w := newNetwork()
-	leader := leadingNode()
-	open(t, w, leader, nil)
-	d := open(t, w, followingNode("n1"), func(o *Options) {
-		o.NodeID, o.Store = "n2", &fakeStore{missingLevels: fsm.Level - fsm.LevelPartialAcks + 1}
-	})
-	ack := anAck(2, func(r *pb.AckRequest) { r.PartialSuccess = true })
-	sync := &pb.SyncRequest{Reader: "alice", Acks: ack.Items, PartialSuccess: true}
-	for _, request := range []proto.Message{ack, sync} {
-		if err := call(testContext(t), d, request); err != nil {
-			t.Errorf("%T: %v", request, err)
-		}
-	}
-	if leader.count() != 2 {
-		t.Errorf("the leader got %d proposals, want 2", leader.count())
-	}
-	for _, command := range leader.proposed {
-		if command.GetAck().GetPartial() {
-			t.Error("the leader was asked for a partial acknowledgement")
-		}
-	}
 }

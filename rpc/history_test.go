@@ -4,9 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
@@ -167,55 +165,4 @@ func testPageTokensOfAnotherHistory(t *testing.T) {
 	}
 	store.history = elsewhere
 	wantReason(t, next(), codes.OutOfRange, "HISTORY_CHANGED")
-}
-
-// An SDK from before positions had a history gets them without one, in every reply.
-func TestOldSDK(t *testing.T) { bubble.Run(t, testOldSDK) }
-func testOldSDK(t *testing.T) {
-	w := newNetwork()
-	open(t, w, leadingNode(), func(o *Options) { o.Store = &fakeStore{history: present} })
-	for agent, want := range map[string]tidemark.History{
-		"tidemark-go": {}, "tidemark-go/2": present, "grpc-node": present,
-	} {
-		conn, err := grpc.NewClient("passthrough:///n1:1",
-			grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(w.dial), grpc.WithUserAgent(agent))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-		reply, err := pb.NewTimelineServiceClient(conn).Read(testContext(t), &pb.ReadRequest{Timeline: "t"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got, err := tidemark.ParsePosition("position", reply.GetPosition()); err != nil ||
-			got != (tidemark.Position{History: want, Index: 20}) {
-			t.Errorf("%s gets %v, %v", agent, got, err)
-		}
-	}
-	named, bare := tidemark.Position{History: present, Index: 7}.Token(), string(tidemark.Position{Index: 7}.Token())
-	appended := func() *pb.AppendResponse { return &pb.AppendResponse{Position: named} }
-	one, tail := &pb.AppendStreamResponse{
-		Outcome: &pb.AppendStreamResponse_Response{Response: appended()},
-	}, &tailBatch{TailResponse: pb.TailResponse{Position: named}}
-	batch := &pb.AppendBatchResponse{Position: named, Results: []*pb.AppendBatchResult{
-		{Outcome: &pb.AppendBatchResult_Response{Response: appended()}}, {
-			Outcome: &pb.AppendBatchResult_Error{Error: toItem(tidemark.ErrBatchAborted)},
-		},
-	}}
-	place := tidemark.ChangePosition{Feed: 1, Index: 2}.Token()
-	changes := &pb.ChangesResponse{Position: place}
-	for _, reply := range []any{one, tail, batch, changes, &pb.AppendStreamResponse{}} {
-		takeHistoryOut(reply)
-	}
-	for what, got := range map[string][]byte{
-		"AppendStream": one.GetResponse().Position, "Tail": tail.Position, "AppendBatch": batch.Position,
-		"an item of AppendBatch": batch.Results[0].GetResponse().Position,
-	} {
-		if string(got) != bare {
-			t.Errorf("%s has position %x", what, got)
-		}
-	}
-	if string(changes.Position) != string(place) {
-		t.Errorf("the position of the change feed became %x", changes.Position)
-	}
 }

@@ -43,6 +43,7 @@ func (s *Server) callUnary(
 		Bytes:     int64(proto.Size(req.(proto.Message))),
 		Always:    info.FullMethod == tidemarkv1.ClusterService_Status_FullMethodName,
 		Operating: isOperating(info.FullMethod),
+		AnyLevel:  isAboutCluster(info.FullMethod),
 	}
 	if call.IfHistoryOf, err = parseIfHistoryOf(ctx); err != nil {
 		return nil, err
@@ -57,11 +58,7 @@ func (s *Server) callUnary(
 	} else if other != nil {
 		return s.askMember(bounded, *other, info.FullMethod, req)
 	}
-	reply, err = handler(bounded, req)
-	if err == nil && isOldSDK(ctx) {
-		takeHistoryOut(reply)
-	}
-	return reply, err
+	return handler(bounded, req)
 }
 
 // callStream is callUnary for streams, which have no deadline but their client's.
@@ -92,7 +89,7 @@ func (s *Server) callStream(
 	ctx, leave := s.departures.enter(ofClient(stream.Context(), method.name), info.FullMethod)
 	defer leave()
 	stream = clientStream{stream, ctx}
-	call := service.Call{IfHistoryOf: bound, Operating: isOperating(info.FullMethod)}
+	call := service.Call{IfHistoryOf: bound, Operating: isOperating(info.FullMethod), AnyLevel: isAboutCluster(info.FullMethod)}
 	ended, err := s.service.BeginStream(stream.Context(), call)
 	if err != nil {
 		return err
@@ -104,17 +101,18 @@ func (s *Server) callStream(
 		return s.relayToMember(stream, *other, info.FullMethod)
 	}
 	defer s.followers.enter(info.FullMethod)()
-	if isOldSDK(stream.Context()) {
-		stream = oldSDKStream{stream}
-	}
 	return handler(srv, stream)
 }
 
 // isOperating reports whether a call is about the cluster, its archive, or access.
 func isOperating(fullMethod string) bool {
-	return strings.HasPrefix(fullMethod, "/tidemark.v1.ClusterService/") ||
+	return isAboutCluster(fullMethod) ||
 		strings.HasPrefix(fullMethod, "/tidemark.v1.ArchiveService/") ||
 		strings.HasPrefix(fullMethod, "/tidemark.v1.AccessService/")
+}
+
+func isAboutCluster(fullMethod string) bool {
+	return strings.HasPrefix(fullMethod, "/tidemark.v1.ClusterService/")
 }
 
 // ifHistoryOf is the metadata by which a caller binds a call to the history of a position.

@@ -21,8 +21,7 @@ import (
 )
 
 // A call can name the member that must answer it. Another node forwards it through the port between members, whose
-// handshake proves who is there. The call therefore cannot loop, and the reply can name the member even if that is of
-// a version that does not.
+// handshake proves who is there. The call therefore cannot loop.
 
 // otherMember returns the member that a call names, or nil if this node may answer it.
 func (s *Server) otherMember(ctx context.Context, fullMethod string) (*leaderAddress, error) {

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/internal/api/multiplex"
+	"tidemark/internal/api/requests"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -105,7 +106,7 @@ func (w *frameWrite) parse() (err error) {
 }
 
 func decodeStrictly(encoded []byte, request proto.Message) error {
-	if err := CheckParts(encoded, request.ProtoReflect().Descriptor()); err != nil {
+	if err := requests.CheckParts(encoded, request.ProtoReflect().Descriptor()); err != nil {
 		return err
 	}
 	if err := proto.Unmarshal(encoded, request); err != nil {

@@ -70,20 +70,6 @@ type Options struct {
 	// ServerOptions come after the server's own. Chained interceptors run inside the server's own. With any,
 	// gateways make a call for each request of a device, which is slower than their shared stream.
 	ServerOptions []grpc.ServerOption
-
-	// RetentionInterval, if positive, has the server run housekeeping at this interval while its node leads.
-	//
-	// Deprecated: Start a housekeeping.Keeper, or set rpctest.Options.Housekeeping.
-	RetentionInterval time.Duration
-	// ChangesMaxAge and ChangesMaxEntries bound the change feed at each RetentionInterval; 0 for no bound.
-	//
-	// Deprecated: Use the fields of housekeeping.Options.
-	ChangesMaxAge     time.Duration
-	ChangesMaxEntries uint64
-	// Clock, if not nil, replaces the cluster clock for what is trimmed by age at each RetentionInterval.
-	//
-	// Deprecated: Use raftnode.Config.Clock.
-	Clock func() time.Time
 }
 
 // Server serves the API of one node.
@@ -104,7 +90,6 @@ type Server struct {
 	news    dialogNews
 
 	inProcess *inProcess
-	retention *retention
 
 	health     *health.Server
 	healthDone chan struct{}
@@ -124,7 +109,6 @@ type Server struct {
 // New makes a server and the service behind it, and starts to watch the node's health. It serves nothing
 // until Serve is called, and must be shut down even if that never happens.
 func New(o Options) (*Server, error) {
-	o.takeDeprecated()
 	o.Transport = o.Transport.withDefaults()
 	if o.DialLeader == nil {
 		o.DialLeader = func(context.Context, cluster.Leader) (net.Conn, error) { return nil, tidemark.ErrNoLeader }
@@ -145,9 +129,6 @@ func New(o Options) (*Server, error) {
 	inner.Remote, inner.RecordAt, inner.Meter, inner.Recovered = remote{s}, s.recordAt, s.metrics, s.recovered
 	inner.OnAck = s.acked
 	var err error
-	if s.retention, err = s.newRetention(&inner); err != nil {
-		return nil, err
-	}
 	if s.service, err = service.New(inner); err != nil {
 		return nil, err
 	}
@@ -174,7 +155,6 @@ func New(o Options) (*Server, error) {
 	reflection.Register(s.grpc)
 	s.setHealth(o.Node.Ready())
 	go s.watchHealth()
-	s.retention.start()
 	return s, nil
 }
 
@@ -249,7 +229,6 @@ func (s *Server) Shutdown(ctx context.Context) error {
 }
 
 func (s *Server) shutdown(ctx context.Context) error {
-	s.retention.stop()
 	s.service.Stop()
 	<-s.healthDone
 	drained := make(chan struct{})

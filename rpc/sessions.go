@@ -11,7 +11,6 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/textstream"
-	"tidemark/rpc/internal/wholestore"
 	"tidemark/rpc/service"
 	"tidemark/rpc/switchboard"
 	"tidemark/rpc/tidemarkv1"
@@ -199,13 +198,12 @@ type dialogNews struct {
 // passDialogs gives the store's news and blocks to the switchboard until the service stops.
 func (s *Server) passDialogs() {
 	store := s.options.Store
-	whole, _ := wholestore.Of(store) // the service has logged the error
-	s.board.SetBlocks(whole)
-	s.board.SetPolls(whole)
+	s.board.SetBlocks(store)
+	s.board.SetPolls(store)
 	store.WatchDialogs(s.board.DialogsChanged)
 	s.news.running.Go(func() {
 		defer store.WatchDialogs(nil)
-		s.board.PassDialogs(s.service.Stopping(), whole.JournaledUsers)
+		s.board.PassDialogs(s.service.Stopping(), store.JournaledUsers)
 	})
 }
 

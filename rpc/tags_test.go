@@ -8,11 +8,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/fsm"
 	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/depth"
-	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 )
 
@@ -54,30 +52,6 @@ func TestTagsTellOnlyOfTheCallersParticipation(t *testing.T) {
 		_, reading := bob.Read(ctx, "conv/1", client.Tagged("thread/1"))
 		for i, err := range []error{foreign, setting, counting, reading} {
 			if !errors.Is(err, tidemark.ErrPermissionDenied) {
-				t.Errorf("call %d: %v", i, err)
-			}
-		}
-	})
-}
-
-// A node of an older version would store the tags, and never index them.
-func TestTagsWaitForTheirLevel(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		c := rpctest.Start(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) { o.Store = behind{o.Store, fsm.LevelTags} }})
-		sdk, ctx := must(client.New(c.Addresses(), network(t)))(t), within(t)
-		defer sdk.Close()
-		must(sdk.Append(ctx, client.Draft{Timeline: "conv/1"}))(t)
-		draft := must(client.Draft{Timeline: "conv/1"}.Tagged("a"))(t)
-		only := func(_ any, err error) error { return err }
-		for i, err := range []error{
-			only(sdk.Append(ctx, draft)),
-			only(sdk.Revise(ctx, "conv/1", 1, client.Content{Attributes: draft.Attributes})),
-			only(sdk.Read(ctx, "conv/1", client.WithSummaries())),
-			only(sdk.CountTags(ctx, "conv/1", client.TagQuery{Tags: []string{"a"}})),
-			only(sdk.SetParticipants(ctx, "conv/1", tidemark.ParticipantChange{ReadersReact: new(true)})),
-			only(sdk.UpdateDialogs(ctx, "bob", tidemark.DialogUpdate{Timeline: "conv/1", ReadTags: []tidemark.TagMark{{Tag: "a", Read: 1}}})),
-		} {
-			if !errors.Is(err, tidemark.ErrUpgradeIncomplete) {
 				t.Errorf("call %d: %v", i, err)
 			}
 		}

@@ -11,10 +11,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/fsm"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/wait"
-	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -145,41 +143,6 @@ func TestARetryAfterTheExpiryIsADuplicate(t *testing.T) {
 			if !must(sdk.Append(ctx, draft))(t).Duplicate {
 				t.Errorf("a retry with %+v is a new message", draft.Timer)
 			}
-		}
-	})
-}
-
-func TestTermsWaitForTheirLevel(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		c := startSecureWith(t, 3, rpctest.Options{Server: func(_ string, o *rpc.Options) { o.Store = behind{o.Store, fsm.LevelTerms} }})
-		sdk, ctx := c.admin, within(t)
-		for name, send := range c.appendRoutes(c.signIn("root", tidemark.Grant{Verbs: tidemark.VerbAdmin})) {
-			for seconds, want := range []string{"", "UPGRADE_INCOMPLETE"} {
-				r := &pb.AppendRequest{Timeline: "conv/1", MessageId: fmt.Sprint(name, seconds), TimerSeconds: new(uint32(seconds))}
-				if got := send(r); got != want {
-					t.Errorf("%v: got %q, want %q", r, got, want)
-				}
-			}
-		}
-		must(sdk.Read(ctx, "conv/1", client.WithoutExpired()))(t)
-		timed := client.Message{Draft: client.Draft{ID: "m"}, SeqID: 1, ServerTime: time.Now(), ExpiresAt: time.Now().Add(time.Hour)}
-		reply := client.Message{Draft: must(timed.Tagged("thread/1"))(t), SeqID: 2, ServerTime: time.Now(), Thread: 1}
-		must(sdk.Import(ctx, "conv/3", tidemark.Digest{1}, []client.Message{reply}))(t)
-		errs := []error{
-			errorOf(sdk.SetTimer(ctx, "conv/1", time.Hour)),
-			errorOf(sdk.Import(ctx, "conv/2", tidemark.Digest{}, []client.Message{timed})),
-			errorOf(sdk.UpdateBlocks(ctx, "ann", blocking("bob"))),
-			errorOf(sdk.ListBlocks(ctx, "admin")),
-			errorOf(sdk.ListThreads(ctx, "ann", "")),
-			errorOf(sdk.GetUnread(ctx, []tidemark.UnreadQuery{{User: "ann", Messages: []tidemark.MessagePlace{{Timeline: "conv/1", SeqID: 1}}}})),
-			errorOf(sdk.UpdateDialogs(ctx, "ann", tidemark.DialogUpdate{Timeline: "conv/1", Notify: tidemark.NotifyNothing})),
-			errorOf(sdk.Access().Grant(ctx, tidemark.Grant{Subject: "mod", Verbs: tidemark.VerbModerate})),
-		}
-		for _, change := range append(messengerSettings(), tidemark.ParticipantChange{AddedBy: "bob"}) {
-			errs = append(errs, errorOf(sdk.SetParticipants(ctx, "conv/1", change)))
-		}
-		for i, err := range errs {
-			wantError(t, fmt.Sprint("call ", i), err, tidemark.ErrUpgradeIncomplete)
 		}
 	})
 }

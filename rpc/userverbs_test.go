@@ -10,9 +10,6 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
-	"tidemark/rpc/service"
 )
 
 var onUsers = tidemark.Grant{Verbs: tidemark.UserVerbs, Scope: "user:"}
@@ -112,28 +109,4 @@ func testTheVerbsOnUsersAllowNothingElse(t *testing.T) {
 	if answer := invoke(t, conn, methods["Can"], `{"timeline": "user:"}`); strings.Contains(answer, "verbs") {
 		t.Errorf("the verbs are taken for some on a timeline: %s", answer)
 	}
-}
-
-// olderStore is that of a cluster below the level of erasures.
-type olderStore struct{ service.Store }
-
-func (s olderStore) Level() uint32 { return min(s.Store.Level(), 17) }
-
-func startOlder(t *testing.T) *secureCluster {
-	return startSecureWith(t, 3, rpctest.Options{Server: func(_ string, o *rpc.Options) { o.Store = olderStore{o.Store} }})
-}
-
-func TestAnOlderClusterRefusesTheVerbsAndTheJob(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		c, ctx, g := startOlder(t), within(t), onUsers
-		g.Subject = "backend"
-		_, grant := c.admin.Access().Grant(ctx, g)
-		_, start := c.admin.StartUserErasure(ctx, "user:bob")
-		_, _, ask := c.admin.UserErasure(ctx, "user:bob")
-		for _, err := range []error{grant, start, ask} {
-			if wantError(t, "level 17", err, tidemark.ErrUpgradeIncomplete); !strings.Contains(err.Error(), "level 18") {
-				t.Error(err)
-			}
-		}
-	})
 }

@@ -147,7 +147,7 @@ func load(reader *snapshot, id string) (*pb.SearchHit, error) {
 			err = proto.Unmarshal(field.Value(), hit)
 		}
 	})
-	if hit.GetSeqId() != 0 && hit.GetThreadSeqId() == 0 { // older versions have stored only the tag
+	if hit.GetSeqId() != 0 && hit.GetThreadSeqId() == 0 { // a stored document may have only the tag
 		hit.ThreadSeqId = uint64(tidemark.TagsOf(hit.GetAttributes()).Thread)
 	}
 	return hit, err

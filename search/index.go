@@ -50,7 +50,7 @@ type progress struct {
 	Since, Expired int64
 	// Withheld are the timelines of which the index lacks messages that the cluster has withheld.
 	Withheld []tidemark.TimelineID `json:",omitempty"`
-	// WithheldFrom has the first of these messages in each. An older version has stored none.
+	// WithheldFrom has the first of these messages in each. A stored index may lack it.
 	WithheldFrom map[tidemark.TimelineID]tidemark.SeqID `json:",omitempty"`
 }
 
@@ -126,8 +126,8 @@ func (x *index) open() (err error) {
 	return nil
 }
 
-// createBleve makes an empty index, and closes it. Bleve stores the settings of a creation for all later openings, and
-// those of openBleve do not suit an older version.
+// createBleve makes an empty index, and closes it. Bleve would store the settings of openBleve for all later openings,
+// if they were those of the creation.
 func createBleve(path string) error {
 	if err := errors.Join(os.RemoveAll(path), os.MkdirAll(path, 0o700)); err != nil {
 		return err

@@ -3,14 +3,11 @@ package search
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -157,9 +154,6 @@ func (v *sight) applyFloors(ctx context.Context, ids ...tidemark.TimelineID) err
 	}
 	asked := []tidemark.UnreadQuery{{User: v.user, Timelines: ids, WithoutTotals: true}}
 	states, err := v.cluster.callers.GetUnread(ctx, asked)
-	if errors.Is(err, tidemark.ErrUpgradeIncomplete) || status.Code(err) == codes.Unimplemented {
-		return nil // the cluster has no dialogs
-	}
 	if err != nil {
 		return told(err)
 	}

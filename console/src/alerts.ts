@@ -41,7 +41,6 @@ const down: Check = (history) => {
     .map(labelOf);
 };
 
-/** A node of an older version lacks some fields. */
 const inStatus = (about: (status: StatusResponse) => string[] | undefined): Check => (history) => {
   const status = bestStatus(now(history));
   return (status && about(status)) ?? [];

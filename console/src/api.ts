@@ -993,6 +993,7 @@ export interface SetParticipantsResponse {
 export interface SetPolicyRequest {
   policy?: Policy;
   dry_run: boolean;
+  together_with: Policy[];
 }
 
 export interface SetPolicyResponse {
@@ -1001,6 +1002,7 @@ export interface SetPolicyResponse {
   messages_trimmed: string;
   position: string;
   truncated: boolean;
+  losses: TimelineLoss[];
 }
 
 export interface SetRecipientsRequest {
@@ -1635,6 +1637,9 @@ export interface Policy {
   compact_revisions_after?: string;
   archive_after?: string;
   keep_hot: string;
+  exact: boolean;
+  partial: boolean;
+  first_limit: boolean;
 }
 
 export interface Thread {
@@ -1669,9 +1674,11 @@ export interface ReadAck {
 }
 
 export interface RevisedContent {
-  type: string;
-  payload: string;
+  type?: string;
+  payload?: string;
   attributes: Record<string, string>;
+  remove_attributes: string[];
+  replace: boolean;
 }
 
 export interface Join {
@@ -1684,6 +1691,11 @@ export interface Join {
 export interface ReactionLimits {
   keys: string[];
   per_user: number;
+}
+
+export interface TimelineLoss {
+  timeline: string;
+  messages: string;
 }
 
 export interface SyncPosition {

@@ -1,7 +1,6 @@
-// What pages share about participants: roles, decisions, and nodes that are too old for them.
+// What pages share about participants: roles and decisions.
 
 import type { CanResponse, ParticipantRole } from "./api.js";
-import { Failure } from "./client.js";
 import { count } from "./format.js";
 
 export const roleNames = ["reader", "writer", "moderator"];
@@ -16,9 +15,8 @@ export const roleOf = (name: string) => (rolePrefix + name.toUpperCase()) as Par
 const roleAllows = (role: ParticipantRole, verb: string) =>
   role !== "PARTICIPANT_ROLE_READER" || ["read", "tail", "ack"].includes(verb);
 
-/** An older node leaves participant_verbs out. */
 const dependsOnParticipation = (can: CanResponse, verb: string) =>
-  !can.verbs.includes(verb) && !!can.participant_verbs?.includes(verb);
+  !can.verbs.includes(verb) && can.participant_verbs.includes(verb);
 
 /** Reports whether a decision allows a verb, by a plain grant or by participation. */
 export function allows(can: CanResponse, verb: string): boolean {
@@ -35,15 +33,4 @@ export function byParticipation(can: CanResponse, who: string, verb: string, tim
   const { role, first_seq_id } = can.participant;
   const rest = roleAllows(role, verb) ? `sees it from #${count(first_seq_id)} on` : `that role lacks ${verb}`;
   return `${who} is a ${roleName(role)} in ${timeline}, and ${rest}.`;
-}
-
-export const tooOld = "Participants need feature level 13, and the node that answers runs an older version";
-
-/** Reports whether a node has refused a request because it knows nothing of participants. */
-export const isTooOld = (error: unknown) =>
-  error instanceof Failure && (error.status === 501 || /unknown field "(with_)?participants"/.test(error.message));
-
-/** A handler for `catch`. A newer node in a cluster below the level says so itself. */
-export function explainingAge(error: unknown): never {
-  throw isTooOld(error) ? new Error(tooOld) : error;
 }

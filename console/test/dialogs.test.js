@@ -73,9 +73,10 @@ test("timers, threads, levels and the settings of a messenger are shown", async 
   await tab.go("conversations?user=eve", /muted no notifications 1 unread thread/);
 });
 
-test("with an older node the page says that dialogs need an upgrade, and lists the participations", async (t) => {
+test("while dialogs are being built the page says so, and lists the participations", async (t) => {
   const tab = await open(t);
+  const details = [{ type: "google.rpc.ErrorInfo", value: btoa("\x0a\x12UPGRADE_INCOMPLETE") }];
   await tab.page.route("**/ListDialogs", (route) =>
-    route.fulfill({ status: 501, json: { code: "unimplemented", message: "procedure not registered" } }));
-  await tab.go("conversations?user=bob", /Dialogs need feature level 16.*Conversations of bob.*conv\/1 writer/);
+    route.fulfill({ status: 400, json: { code: "failed_precondition", message: "not yet", details } }));
+  await tab.go("conversations?user=bob", /still building its dialogs.*Conversations of bob.*conv\/1 writer/);
 });

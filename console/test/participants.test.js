@@ -96,33 +96,3 @@ test("a grant for participants is given, explained and revoked", async (t) => {
   await tab.act("Revoke: Revoke read, append of role:everyone", {}, /conv\/ --participants$/, /in force/);
   await ask("alice", "read", /No: alice lacks read on conv\/1\. No grant applies/);
 });
-
-/** Has a tab get the answers of a node from before participants. */
-async function ageNodes(tab) {
-  const unknown = (field) => `body is no request in JSON: (line 1:2): unknown field "${field}"`;
-  await tab.page.route("**/*Participants", (route) =>
-    route.fulfill({ status: 501, json: { code: "unimplemented", message: "procedure not registered" } }));
-  await tab.page.route(/\/(v1\/changes|ChangeAccess)$/, (route) => {
-    const [, field] = /"((with_)?participants)":/.exec(route.request().postData()) ?? [];
-    return field ? route.fulfill({ status: 400, json: { message: unknown(field) } }) : route.continue();
-  });
-  await tab.page.route("**/Can", async (route) => {
-    const { verbs } = await (await route.fetch()).json();
-    return route.fulfill({ json: { verbs } });
-  });
-}
-
-test("with older nodes the pages say that participants need feature level 13, and do the rest", async (t) => {
-  const tab = await open(t);
-  await ageNodes(tab);
-  await tab.go("timeline?id=conv/1", /Show payloads.*masked.*Participants Participants need feature level 13/);
-  await tab.go("conversations?user=alice", /Conversations of alice Participants need feature level 13/);
-  await tab.go("changes?prefix=conv/1", /need feature level 13.*No change yet/);
-  await tab.click("Live");
-  await tab.shows(/need feature level 13.*appended #1/);
-  await tab.go("access?principal=carol&verb=read&timeline=news", /No: carol/);
-  const grant = { Subject: "carol", Verbs: "read", Scope: "news" };
-  await tab.act("Grant verbs", { ...grant, Holds: "only for participants" }, /--participants/, /^Failed.*level 13/);
-  await tab.act("Grant verbs", grant, /read news$/, /in force/);
-  await tab.shows(/Yes: carol/);
-});

@@ -2808,7 +2808,8 @@ func (x *Settle) GetNextSeqId() uint64 {
 // CleanUp does a bounded part of the work that deletions have left.
 type CleanUp struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The number of a timeline. Without any other field, the next of its remains are removed.
+	// The number of a timeline. Without any other field, the next of its remains are removed. From feature level 22 on, a
+	// command without any field forgets the next kept ids that are due.
 	Number uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	// Each is marked if its message is gone.
 	References []*Reference `protobuf:"bytes,2,rep,name=references,proto3" json:"references,omitempty"`

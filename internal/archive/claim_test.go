@@ -11,11 +11,12 @@ import (
 	"tidemark/internal/archive"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/must"
 )
 
 // copied returns a node with a plain copy of the state, as changed by a function. It has no bucket yet.
-func (n *node) copied(change func(*tidemark.Applied)) *node {
+func (n *node) copied(change func(*raftlog.Applied)) *node {
 	snapshot := must.Get(n.store.OpenSnapshot())
 	defer snapshot.Close()
 	copied := install(n.t, snapshot, change)
@@ -23,8 +24,8 @@ func (n *node) copied(change func(*tidemark.Applied)) *node {
 	return copied
 }
 
-func (n *node) cloned() *node    { return n.copied(func(*tidemark.Applied) {}) }
-func (n *node) recovered() *node { return n.copied(func(a *tidemark.Applied) { a.History.Epoch++ }) }
+func (n *node) cloned() *node    { return n.copied(func(*raftlog.Applied) {}) }
+func (n *node) recovered() *node { return n.copied(func(a *raftlog.Applied) { a.History.Epoch++ }) }
 
 func (n *node) status() archive.Status { return must.Get(n.archive.Status()) }
 func (n *node) name() string           { return query.OwnerName(n.status().Own) }

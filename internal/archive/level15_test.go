@@ -15,6 +15,7 @@ import (
 	"tidemark/internal/archive/bucket"
 	"tidemark/internal/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/must"
 )
 
@@ -78,7 +79,7 @@ func withLevel15(t *testing.T, test func(t *testing.T, snapshot []byte, objects 
 func TestLevel15FixtureForItsOwner(t *testing.T) {
 	t.Parallel()
 	withLevel15(t, func(t *testing.T, snapshot []byte, objects bucket.Bucket) {
-		n := install(t, bytes.NewReader(snapshot), func(*tidemark.Applied) {})
+		n := install(t, bytes.NewReader(snapshot), func(*raftlog.Applied) {})
 		n.start(objects)
 		pass(round)
 		n.wantIntact()

@@ -25,7 +25,7 @@ type marker struct {
 	Written    time.Time `json:"written"`
 	// Expires is well after the owner would have written the next one.
 	Expires time.Time `json:"expires"`
-	// Seal was in the writer's log before it wrote the marker. Releases before feature level 15 wrote none.
+	// Seal was in the writer's log before it wrote the marker. A marker from below feature level 15 has none.
 	Seal uint64 `json:"seal,omitempty,string"`
 	// Nonce differs in each attempt, so that two locations never have the same bytes by chance.
 	Nonce string `json:"nonce,omitempty"`

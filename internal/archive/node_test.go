@@ -113,7 +113,7 @@ func (n *node) restored(id byte) *node {
 }
 
 func restore(t *testing.T, snapshot io.Reader, id byte) *node {
-	copied := install(t, snapshot, func(a *tidemark.Applied) {
+	copied := install(t, snapshot, func(a *raftlog.Applied) {
 		a.Parent, a.History = a.Position(), tidemark.History{}
 	})
 	copied.apply(fsm.NameCluster{ID: tidemark.ClusterID{id}}.Encode())
@@ -121,7 +121,7 @@ func restore(t *testing.T, snapshot io.Reader, id byte) *node {
 }
 
 // install returns a node with the state of a snapshot, as changed by a function. It has no bucket yet.
-func install(t *testing.T, snapshot io.Reader, change func(*tidemark.Applied)) *node {
+func install(t *testing.T, snapshot io.Reader, change func(*raftlog.Applied)) *node {
 	n := &node{t: t, store: storetest.Open(t, nil)}
 	in := must.Get(n.store.Receive())
 	must.Get(io.Copy(in, snapshot))

@@ -224,7 +224,7 @@ func (f *fetching) SyncDialogs(q *query.DialogQuery, has query.DialogSync) (quer
 }
 
 func (f *fetching) Threads(q *query.ThreadQuery) (query.ThreadPage, error) {
-	return fetched(f, func(r query.Reads) (query.ThreadPage, error) { return query.Threads(r, q) })
+	return fetched(f, func(r query.Reads) (query.ThreadPage, error) { return r.Threads(q) })
 }
 
 func (f *fetching) KeptDeletions(id tidemark.TimelineID, from uint64, limit int) (query.DeletionPage, error) {

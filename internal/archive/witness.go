@@ -123,7 +123,7 @@ const homesPatience = 2 * time.Second
 var errNoMajority = unavailable("no majority of the voters answers the leader")
 
 // homes returns those of a majority of the voters or more, sorted. A home whose birth is known is there twice, also as
-// HOME/BORN, because a leader of an earlier version looks for the home alone.
+// HOME/BORN, because a leader at feature level 21 looks for the home alone.
 func (a *Archive) homes(ctx context.Context) (homes []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, homesPatience)
 	defer cancel()

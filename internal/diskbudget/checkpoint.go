@@ -115,13 +115,3 @@ func (c *Checkpoint) Rewind() error {
 	}
 	return errors.ErrUnsupported
 }
-
-// OmitGrace forwards to the snapshot; see pebblestore.Snapshot.OmitGrace.
-func (c *Checkpoint) OmitGrace() {
-	if header, ok := c.SnapshotReader.(interface{ OmitGrace() }); ok {
-		_ = c.use(func() error { // the first Read returns the same error
-			header.OmitGrace()
-			return nil
-		})
-	}
-}

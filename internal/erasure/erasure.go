@@ -1,5 +1,4 @@
-// Package erasure is the procedure that erases a user. The leader runs it as a job of the cluster. The Go SDK runs it
-// over the API if the cluster is too old for that.
+// Package erasure is the procedure that erases a user. The leader runs it as a job of the cluster.
 //
 // Each write of the procedure can be repeated, so it may continue from any Progress that it has reported.
 //
@@ -235,9 +234,9 @@ func (e *Erasure) redaction(ctx context.Context, id tidemark.TimelineID, seq tid
 	return one(&e.Messages, func() error { return e.Cluster.Redact(ctx, id, seq) })
 }
 
-// dropSettings also deletes the timelines below the user's settings, which the grants of earlier releases let a user
-// create. It keeps each that has attributes, participants, or a message that the search has not redacted. Those grants
-// gave a user none of these, so such a timeline is the backend's.
+// dropSettings also deletes the timelines below the user's settings, which a grant on that prefix lets a user create.
+// It keeps each that has attributes, participants, or a message that the search has not redacted. Such a grant gives a
+// user none of these, so such a timeline is the backend's.
 func (e *Erasure) dropSettings(ctx context.Context) error {
 	var deleted uint64 // no count of Progress is for these
 	below := e.Cluster.Timelines(ctx, tidemark.SettingsPrefix+string(e.User)+"/")

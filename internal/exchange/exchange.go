@@ -41,10 +41,9 @@ type Record struct {
 	Digest     string     `json:"digest,omitempty"`
 	// ExpiresAt is when the message disappears; nil if it lasts.
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`
-	// ThreadSeqID is the root of the message's thread. An export has it only if no tag names that root, because
-	// earlier versions refuse the field.
+	// ThreadSeqID is the root of the message's thread. An export has it only if no tag names that root.
 	ThreadSeqID Uint64 `json:"thread_seq_id,omitempty"`
-	// Silent says that a redacted message was silent. FromMessage leaves it out, because earlier versions refuse it.
+	// Silent says that a redacted message was silent. Any other message says that by its attributes.
 	Silent bool `json:"silent,omitempty"`
 	// PreviousDigest is the digest before the message. Only the first record of a trimmed timeline
 	// has it.

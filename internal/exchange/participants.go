@@ -13,10 +13,8 @@ import (
 type Conversation struct {
 	FanOut           *bool `json:"fan_out,omitempty"`
 	PrivateReadMarks *bool `json:"private_read_marks,omitempty"`
-	// AlwaysFanOut is false if the line has FanOut without it. An export has it only if it is true, because earlier
-	// versions refuse the field.
-	AlwaysFanOut *bool `json:"always_fan_out,omitempty"`
-	// The same holds for the next eight.
+	// AlwaysFanOut is false if the line has FanOut without it. An export leaves out the settings that are false.
+	AlwaysFanOut         *bool           `json:"always_fan_out,omitempty"`
 	ReadersReact         *bool           `json:"readers_react,omitempty"`
 	ModeratorsMentionAll *bool           `json:"moderators_mention_all,omitempty"`
 	CollapsedThreads     *bool           `json:"collapsed_threads,omitempty"`

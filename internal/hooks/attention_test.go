@@ -1,21 +1,15 @@
 package hooks
 
 import (
-	"context"
 	"fmt"
-	"sync/atomic"
 	"testing"
 	"time"
-
-	"google.golang.org/grpc"
 
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/testbed/bare"
 	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 func TestLevelChoosesTheMessages(t *testing.T) {
@@ -194,22 +188,9 @@ func TestNewsForAFormerParticipantNotifiesNobody(t *testing.T) {
 	})
 }
 
-func TestVerdictsCostNoCallAndFollowAnUpgrade(t *testing.T) {
+func TestVerdictsCostNoCall(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		var upgraded atomic.Bool
-		older := func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-			reply, err := next(ctx, r)
-			if answer, ok := reply.(*pb.GetUnreadResponse); ok && err == nil && !upgraded.Load() {
-				answer.KnowsMessages = false
-				if len(answer.GetUsers()[0].GetMessages()) > 0 {
-					t.Errorf("an older node would refuse %v", r)
-				}
-			}
-			return reply, err
-		}
-		w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
-			o.ServerOptions = append(o.ServerOptions, grpc.ChainUnaryInterceptor(older))
-		}})
+		w := newWorld(t, 1, rpctest.Options{})
 		w.options.Events = []string{TypeUndelivered}
 		w.join("conv/1", "bob")
 		count := w.countCalls()
@@ -224,7 +205,6 @@ func TestVerdictsCostNoCallAndFollowAnUpgrade(t *testing.T) {
 			}
 		}
 		costsTwoReads(3)
-		upgraded.Store(true)
 		w.blockAlice()
 		w.tag("blocked")
 		w.expect("badge bob 4")

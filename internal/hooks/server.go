@@ -42,11 +42,11 @@ func New(o Options) (s *Server, err error) {
 	s = &Server{Link: &delivery.Link{Options: &o, Logger: o.Logger.With("hook", o.Name)}}
 	s.setReady(errors.New("the server has not reached the cluster yet"))
 	s.Metrics = hook.NewMetrics(&o, s.activeState)
-	notifier, option := notify.New(s.Link)
+	notifier := notify.New(s.Link)
 	s.notifier = notifier
 	s.roster = newRoster(s.Link)
 	s.assistant.server = s
-	if err := s.Connect(notifier, option); err != nil {
+	if err := s.Connect(notifier); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"tidemark"
 	"tidemark/client"
@@ -287,33 +285,29 @@ func TestGuestIsNotifiedAndHasNotLeft(t *testing.T) {
 }
 
 func TestNotificationsWaitForDialogs(t *testing.T) {
-	for name, refusal := range map[string]error{
-		"old node": status.Error(codes.Unimplemented, "unknown method"), "low level": tidemark.ErrUpgradeIncomplete,
-	} {
-		bubble.Subtest(t, name, func(t *testing.T) {
-			var upgraded atomic.Bool
-			refuse := func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-				if _, asks := r.(*pb.GetUnreadRequest); asks && !upgraded.Load() {
-					return nil, refusal
-				}
-				return next(ctx, r)
+	bubble.Run(t, func(t *testing.T) {
+		var built atomic.Bool
+		refuse := func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+			if _, asks := r.(*pb.GetUnreadRequest); asks && !built.Load() {
+				return nil, tidemark.ErrUpgradeIncomplete
 			}
-			w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
-				o.ServerOptions = append(o.ServerOptions, grpc.ChainUnaryInterceptor(refuse))
-			}})
-			w.options.Events = []string{TypeMessage, TypeUndelivered}
-			w.join("conv/1", "alice", "bob")
-			s := w.serve()
-			w.chat("conv/1", "hello")
-			w.expect("message conv/1 1 hello")
-			if h := w.status(); !h.Failing || !strings.Contains(h.LastError, "wait until all nodes are upgraded") {
-				t.Errorf("the status is %+v", h)
-			}
-			s.stop()
-			w.serve()
-			w.expect()
-			upgraded.Store(true)
-			w.expect("undelivered bob conv/1 from 1 1 hello 1/1")
-		})
-	}
+			return next(ctx, r)
+		}
+		w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
+			o.ServerOptions = append(o.ServerOptions, grpc.ChainUnaryInterceptor(refuse))
+		}})
+		w.options.Events = []string{TypeMessage, TypeUndelivered}
+		w.join("conv/1", "alice", "bob")
+		s := w.serve()
+		w.chat("conv/1", "hello")
+		w.expect("message conv/1 1 hello")
+		if h := w.status(); !h.Failing || !strings.Contains(h.LastError, "has built its dialogs") {
+			t.Errorf("the status is %+v", h)
+		}
+		s.stop()
+		w.serve()
+		w.expect()
+		built.Store(true)
+		w.expect("undelivered bob conv/1 from 1 1 hello 1/1")
+	})
 }

@@ -16,7 +16,7 @@ import (
 	"tidemark/internal/overload/ratelog"
 )
 
-// Question asks a member for its notes. A version that does not know it refuses it, and is not compared.
+// Question asks a member for its notes.
 const Question = "lookout"
 
 const (

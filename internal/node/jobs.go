@@ -15,8 +15,7 @@ import (
 	"tidemark/raftnode"
 )
 
-// jobsQuestion asks a member for its jobs. It is no JSON, so a version that knows only the archive's questions
-// refuses it.
+// jobsQuestion asks a member for its jobs. It is no JSON, unlike the archive's questions.
 const jobsQuestion = "jobs"
 
 // jobsPatience is how long a follower waits for the leader's jobs. The status waits as long for the other members.
@@ -63,7 +62,7 @@ func (l *leaderJobs) status(ctx context.Context) (all []jobs.Status, err error) 
 	defer cancel()
 	answer, err := o.raft.Consult(ctx, leader.ID, []byte(jobsQuestion))
 	if err != nil || json.Unmarshal(answer, &all) != nil {
-		return nil, fmt.Errorf("the leader %s does not answer, or runs a version that does not report them", leader.ID)
+		return nil, fmt.Errorf("the leader %s does not answer", leader.ID)
 	}
 	return all, nil
 }

@@ -139,7 +139,7 @@ func (n *Node) RaftConfig(p *Parts) raftnode.Config {
 	cfg.Rehearse = p.Machine.Rehearse
 	cfg.SnapshotBytes = cmp.Or(cfg.SnapshotBytes, memtablesPerSnapshot*uint64(n.cfg.Store.MemtableBytes))
 	cfg.Levels = raftnode.Levels{
-		Supported: fsm.Level, InForce: p.Machine.Level,
+		Supported: fsm.Level, Base: fsm.BaseLevel, InForce: p.Machine.Level,
 		Raise:     func(level uint32) []byte { return fsm.RaiseLevel{Level: level}.Encode() },
 		Name:      func(id tidemark.ClusterID) []byte { return fsm.NameCluster{ID: id}.Encode() },
 		NamedFrom: fsm.LevelClusterNames,

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/internal/raftlog"
 )
 
 // Object names an object of the archive. No name is used twice: one that is garbage must never count again.
@@ -193,7 +194,7 @@ func (s *ArchiveState) Own(h tidemark.History) tidemark.History {
 //
 // A state that was never claimed does not say who adopted. But no cluster adopts itself, so only this one can have
 // adopted its direct predecessor.
-func (s *ArchiveState) DropInheritedAdoptions(a *tidemark.Applied) {
+func (s *ArchiveState) DropInheritedAdoptions(a *raftlog.Applied) {
 	if s.NamedIn == a.History {
 		return
 	}

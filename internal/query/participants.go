@@ -86,6 +86,8 @@ type Sight interface {
 	ParticipantSight
 	DialogSight
 	TagSight
+	ThreadSight
+	ReceiptSight
 }
 
 // ParticipantSight is the part of a Sight that is about participants.

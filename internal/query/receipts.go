@@ -2,8 +2,7 @@ package query
 
 import "tidemark"
 
-// ReceiptSight counts readers. Each Sight of a pebblestore.Store is one. It is no part of Sight, since other stores
-// implement that.
+// ReceiptSight counts readers.
 type ReceiptSight interface {
 	// ReceiptCounts returns nil unless the conversation has more participants than above, and the viewer may see
 	// their marks.

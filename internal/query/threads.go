@@ -1,25 +1,13 @@
 package query
 
 import (
-	"errors"
-	"fmt"
-
 	"tidemark"
 )
 
-// ThreadSight lists collapsed threads. Each Sight of a pebblestore.Store is one. It is no part of Sight, since other
-// stores implement that. It goes by the query's scope, as a DialogSight does.
+// ThreadSight lists collapsed threads. It goes by the query's scope, as a DialogSight does.
 type ThreadSight interface {
 	// Threads never needs the archive.
 	Threads(*ThreadQuery) (ThreadPage, error)
-}
-
-// Threads asks a sight that may be no ThreadSight.
-func Threads(s Sight, q *ThreadQuery) (ThreadPage, error) {
-	if threads, ok := s.(ThreadSight); ok {
-		return threads.Threads(q)
-	}
-	return ThreadPage{}, fmt.Errorf("list the threads of a %T: %w", s, errors.ErrUnsupported)
 }
 
 // ThreadQuery asks for a page of a user's unread threads, the latest reply first.

@@ -10,16 +10,18 @@ import (
 )
 
 const (
-	// MaxEntryBytes and MaxEntryCommands bound one log entry.
-	MaxEntryBytes    = tidemark.MaxEntryBytes
-	MaxEntryCommands = tidemark.MaxEntryCommands
+	// MaxEntryBytes bounds one log entry, and thereby what can be atomic. An entry is fsynced and sent as a whole, and
+	// the entries after it wait for it.
+	MaxEntryBytes = 512 << 10
+	// MaxEntryCommands bounds the commands of one log entry.
+	MaxEntryCommands = 1024
 	// MaxGroupBytes and MaxGroupCommands bound a group of several commands; see Pipeline. One entry
 	// holds a group as a whole, so groups must be small enough to fill entries well.
 	MaxGroupBytes    = MaxEntryBytes / 8
 	MaxGroupCommands = MaxEntryCommands / 8
 	// MaxTrimMessages bounds the messages that one command trims, and MaxTidyEntries the entries
 	// that one command tidies, because appends wait while a command is applied.
-	MaxTrimMessages = tidemark.MaxTrimMessages
+	MaxTrimMessages = 1000
 	MaxTidyEntries  = 1000
 )
 
@@ -27,22 +29,6 @@ const (
 // for the encoding.
 const _ uint = MaxEntryBytes - (tidemark.MaxPayloadBytes + tidemark.MaxAttributesBytes + tidemark.MaxTimelineIDBytes +
 	tidemark.MaxMessageIDBytes + tidemark.MaxSenderBytes + tidemark.MaxTypeBytes + 64<<10)
-
-// The root package defines these, because programs outside this module name them.
-type (
-	Applied        = tidemark.Applied
-	Entry          = tidemark.Entry
-	EntryKind      = tidemark.EntryKind
-	Proposal       = tidemark.Proposal
-	SnapshotReader = tidemark.SnapshotReader
-	SnapshotWriter = tidemark.SnapshotWriter
-)
-
-// The kinds of entries.
-const (
-	EntryCommands   = tidemark.EntryCommands
-	EntryMembership = tidemark.EntryMembership
-)
 
 // Proposer has the cluster commit and apply commands. All methods are safe for concurrent use.
 type Proposer interface {

@@ -42,11 +42,6 @@ type Case struct {
 	Follow        Distribution `json:"follow"`
 	SlowestFollow Distribution `json:"slowest_follow"`
 	SlowestClient Distribution `json:"slowest_client"`
-
-	// Deprecated: Use the Silence of each of Trials.
-	Silences []time.Duration `json:"-"`
-	// Deprecated: Use Best, Median and Worst of Silence.
-	Min, Median, Worst time.Duration `json:"-"`
 }
 
 // Distribution summarises durations. Of an even number the median is the upper one of
@@ -109,13 +104,6 @@ func (c *Case) summarize() {
 	c.Follow = of(func(t *Trial) *time.Duration { return t.Follow })
 	c.SlowestFollow = of(func(t *Trial) *time.Duration { return t.SlowestFollow })
 	c.SlowestClient = of(func(t *Trial) *time.Duration { return &t.SlowestClient })
-	c.Silences = nil
-	for i := range c.Trials {
-		c.Silences = append(c.Silences, c.Trials[i].Silence)
-	}
-	c.Min = c.Silence.Best
-	c.Median = c.Silence.Median
-	c.Worst = c.Silence.Worst
 }
 
 // times are when appends were acknowledged, in order: all of them, and those of each client.

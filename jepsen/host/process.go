@@ -57,7 +57,6 @@ func (n *node) Start() error {
 
 // environment returns the environment of the node's program. The caller holds mu.
 func (n *node) environment() []string {
-	// In the environment, because older versions do not know the flag.
 	access := []string{"TIDEMARK_INSECURE=true"}
 	if n.host.certificates != nil {
 		access = n.host.adminEnvironment()

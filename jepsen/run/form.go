@@ -73,8 +73,8 @@ func (r *run) form(ctx context.Context) error {
 	}
 	r.env = &workload.Environment{
 		Recorder: r.recorder, Board: workload.NewBoard(r.Hot, r.Cold), Seed: r.Seed, Patience: r.Patience,
-		Upgrading: r.OldBinary != "", Archiving: r.Archive,
-		Archive: workload.Archive{Folder: r.path(backupsName)},
+		Archiving: r.Archive,
+		Archive:   workload.Archive{Folder: r.path(backupsName)},
 	}
 	r.env.SetStage(r.Secure)
 	if err := os.MkdirAll(r.env.Archive.Folder, 0o755); err != nil {
@@ -103,12 +103,8 @@ func (r *run) form(ctx context.Context) error {
 }
 
 // awaitFeed waits until the cluster keeps a change feed, which it does once all members have said that they know it.
-// The feed has nothing of what is appended before, and nobody who reads it later could tell that from a hole. A
-// cluster of an older version gets there amid the run; its readers see that for themselves.
+// The feed has nothing of what is appended before, and nobody who reads it later could tell that from a hole.
 func (r *run) awaitFeed(ctx context.Context) error {
-	if r.OldBinary != "" {
-		return nil
-	}
 	kept := r.await(ctx, func() bool {
 		feed, err := r.operator.Changes(client.ChangesFromNow())
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
+	"tidemark/internal/query"
 	"tidemark/jepsen/internal/scenario"
 	"tidemark/rpc/service"
 )
@@ -103,7 +104,7 @@ func (s *scenarioCalls) Admits(ctx context.Context, node, key string, timeline t
 		if err != nil {
 			return err
 		}
-		r := tidemark.Range{Timeline: timeline, Seq: 1, Limit: 1}
+		r := query.Range{Timeline: timeline, Seq: 1, Limit: 1}
 		page, err := p.service.Read(ctx, &service.ReadRequest{Range: r, Consistency: consistency})
 		page.Release()
 		return err

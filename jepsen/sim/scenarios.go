@@ -152,7 +152,7 @@ func (s *scenarioCalls) SetLifetime(_ context.Context, timeline tidemark.Timelin
 	return err
 }
 
-func (s *scenarioCalls) Read(ctx context.Context, at scenario.At, r tidemark.Range) (scenario.Page, error) {
+func (s *scenarioCalls) Read(ctx context.Context, at scenario.At, r query.Range) (scenario.Page, error) {
 	if r.Tags != nil {
 		r.Tags = new(*r.Tags) // the service sets its user
 	}

@@ -29,9 +29,6 @@ type feeding struct {
 	*Thread
 	timelines map[tidemark.TimelineID]*followed
 	position  tidemark.ChangePosition
-	// late says that the cluster did not keep a feed from its first message on, so that a
-	// timeline may begin anywhere.
-	late bool
 }
 
 func (feeds) Run(ctx context.Context, t *Thread) {
@@ -69,7 +66,6 @@ func (w *feeding) through(ctx context.Context, done func() bool) {
 		case err == nil:
 			w.got(batch.Changes, batch.Position)
 		case errors.Is(err, tidemark.ErrUpgradeIncomplete):
-			w.late = w.Upgrading
 			select {
 			case <-ctx.Done():
 			case <-time.After(feedRetry):
@@ -96,13 +92,8 @@ func (w *feeding) got(changes []client.Change, position tidemark.ChangePosition)
 		}
 		op := operations[c.Timeline]
 		if op == nil {
-			started := ""
-			if w.late && f.last == 0 && c.SeqID > 1 {
-				f.last, started = uint64(c.SeqID)-1, history.FromSeq
-			}
 			op = f.process.Begin(history.Operation{
-				Node: w.door.Node, Kind: history.KindChanges, Timeline: string(c.Timeline), Start: started,
-				From: f.last,
+				Node: w.door.Node, Kind: history.KindChanges, Timeline: string(c.Timeline), From: f.last,
 			})
 			operations[c.Timeline] = op
 		}
@@ -146,7 +137,7 @@ func (w *feeding) finish(ctx context.Context) {
 	}
 	complete := func() bool {
 		for name, last := range heads {
-			if w.timelines[name].last < last && !(w.late && w.timelines[name].last == 0) {
+			if w.timelines[name].last < last {
 				return false
 			}
 		}
@@ -157,9 +148,6 @@ func (w *feeding) finish(ctx context.Context) {
 	}
 	for name, last := range heads {
 		f := w.timelines[name]
-		if w.late && f.last == 0 {
-			continue // nothing was appended since the feed began
-		}
 		op := f.process.Begin(history.Operation{
 			Node: w.door.Node, Kind: history.KindChangesEnd, Timeline: string(name), From: f.last,
 		})

@@ -12,6 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/query"
 	"tidemark/jepsen/internal/scenario"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -23,8 +24,7 @@ func (s shared) Name() string { return string(s) }
 func (shared) Threads() int   { return 1 }
 
 func (s shared) Run(ctx context.Context, t *Thread) {
-	// An older version ignores the options for tags, and has no lifetimes.
-	if t.Stage != nil && !t.Upgrading {
+	if t.Stage != nil {
 		t.Stage.Play(ctx, string(s))
 	}
 }
@@ -119,9 +119,9 @@ func consistencyAt(at scenario.At) client.Consistency {
 	return client.Linearizable()
 }
 
-func readOptionsOf(r *tidemark.Range) []client.ReadOption {
+func readOptionsOf(r *query.Range) []client.ReadOption {
 	options := []client.ReadOption{client.Newest(0), client.Limit(r.Limit)}
-	if r.Start == tidemark.StartSeq {
+	if r.Start == query.StartSeq {
 		options[0] = client.From(r.Seq)
 	}
 	if r.Tags == nil {
@@ -140,7 +140,7 @@ func readOptionsOf(r *tidemark.Range) []client.ReadOption {
 	return options
 }
 
-func (s scenarioCalls) Read(ctx context.Context, at scenario.At, r tidemark.Range) (scenario.Page, error) {
+func (s scenarioCalls) Read(ctx context.Context, at scenario.At, r query.Range) (scenario.Page, error) {
 	door, err := s.door(at.Node)
 	if err != nil {
 		return scenario.Page{}, err

@@ -80,8 +80,6 @@ type Environment struct {
 	Patience time.Duration
 	// Stop is closed when no operation is to be begun any more.
 	Stop <-chan struct{}
-	// Upgrading says that the cluster may keep no change feed yet, because it is formed with an older version.
-	Upgrading bool
 	// Archiving says that the nodes have an archive, so policies may ask for it.
 	Archiving bool
 	// LoadRate is how many appends a second the workload load begins; 0 is as many as are answered.

@@ -88,7 +88,7 @@ func (db *DB) open() error {
 	// The process before may have ended between the rename of CURRENT and its sync, so what was read
 	// may be in the page cache only. It has to be durable before anybody relies on it: removeLeftovers
 	// removes what it replaced, and the caller cuts its log up to what this generation holds. The
-	// present format also makes older versions refuse the store at its first line.
+	// present format also makes a program that lacks it refuse the store at its first line.
 	db.inForce.format = db.options.Layout.Format
 	if _, err = writeCurrent(db.fs, db.dir, db.inForce); err == nil {
 		err = db.removeLeftovers()

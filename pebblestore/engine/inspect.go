@@ -27,7 +27,7 @@ import (
 // A hole: the lost record of the manifest was of a flush. The log that the flush replaced is gone, but
 // later logs exist, and replaying them would give a state that never was. A removed log has the same
 // effect. Each batch in a log says which index came before it, so each must follow on the tables or on
-// another batch. Only former versions put data into logs.
+// another batch. Logs have data only in a store that was written through Pebble's own memtable.
 //
 // A lost end: what is left is a prefix, but a shorter one than was known to be durable.
 type finding struct {

@@ -42,9 +42,6 @@ type Layout struct {
 	Cuts []byte
 	// Cached are the tables whose lookups on the disk are remembered, as far as a key and its value are small.
 	Cached []byte
-
-	// Deprecated: It has no effect. A purge finds old values in the tables of Purged by itself.
-	Overwritten func(v *View, limit int) ([][]byte, error)
 }
 
 // timeOf returns the time of a commit record, or the present one if that is earlier.

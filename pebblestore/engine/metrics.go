@@ -75,11 +75,6 @@ type Metrics struct {
 	// Index and DurableIndex are those of the DB.
 	Index        uint64
 	DurableIndex uint64
-
-	// Deprecated: Use MemtableBytes, which has the same value.
-	MemTableBytes uint64
-	// Deprecated: Use Index, which has the same value.
-	AppliedIndex uint64
 }
 
 // Metrics returns the present numbers. After Close only those of the store itself are not 0.
@@ -94,7 +89,6 @@ func (db *DB) Metrics() Metrics {
 		Index:            db.Index(),
 		DurableIndex:     db.DurableIndex(),
 	}
-	m.AppliedIndex = m.Index
 	m.WriteSlowed = time.Duration(db.events.pace.slowedNanos.Load())
 	m.UnfilteredLookups = db.events.unfiltered.Load()
 	m.TableSeeks = db.events.diskReads.Load()
@@ -109,7 +103,6 @@ func (db *DB) Metrics() Metrics {
 	p := g.db.Metrics()
 	m.DiskBytes = p.DiskSpaceUsage()
 	m.MemtableBytes = p.MemTable.Size + g.memtableSize()
-	m.MemTableBytes = m.MemtableBytes
 	m.MemTables = g.memtableCount()
 	m.BlockCacheBytes, m.BlockCacheHits, m.BlockCacheMisses = p.BlockCache.Size, p.BlockCache.Hits, p.BlockCache.Misses
 	m.FilterHits, m.FilterMisses = p.Filter.Hits, p.Filter.Misses

@@ -103,8 +103,8 @@ const (
 )
 
 // pebbleFormat is the format of Pebble's files. Unlike Pebble's default, it distinguishes a torn end of the log from
-// damage before it. Pebble raises each database that it opens to this format, and older nodes could not open its
-// snapshots then. So it must not follow the library: DESIGN.md says how to raise it.
+// damage before it. Pebble raises each database that it opens to this format, and nodes with an older Pebble could not
+// open its snapshots then. So it must not follow the library: DESIGN.md says how to raise it.
 const pebbleFormat = pebble.FormatValueSeparation
 
 func (o *Options) logger() *slog.Logger {

@@ -27,8 +27,7 @@ import (
 //	ranges until the end: start text  end text
 //
 // A file that is missing, empty, damaged or of another generation says nothing, so all keys of Layout.Purged are
-// searched. Former versions leave no file or an empty one. They take any file as a reason to purge all that they
-// know of, and then remove it.
+// searched.
 const purgeName = "PURGE"
 
 const (

@@ -25,7 +25,6 @@ import (
 //
 // A checksum is the CRC-32C of all before it but the other checksums, so it also shows that a flush is missing.
 // Integers have the machine's byte order, like the parts, so a machine with another one sees another version.
-// Former versions read only the image, which they refuse after a later flush, and remove the file.
 
 const (
 	// savedVersion changes with the format of the image, with filterHash, and with the bits that a hash sets.

@@ -140,8 +140,8 @@ func cutShort(err error) error {
 
 // VerifySnapshot reads a snapshot stream to its end, checks all of its checksums, and returns the record
 // that it begins with. index is Layout.Index. If from is also an io.ReaderAt at its start, such as a
-// file, VerifySnapshot reads every block of every table in it once more: former versions sent a table that
-// was damaged on their disk with a good checksum.
+// file, VerifySnapshot reads every block of every table in it once more: a stored backup can have, under a good
+// checksum, a table that was damaged on its node's disk.
 func VerifySnapshot(from io.Reader, index func([]byte) (uint64, error)) (record []byte, err error) {
 	var tables []streamTable
 	var u *unpacker

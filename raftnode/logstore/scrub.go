@@ -11,7 +11,7 @@ import (
 )
 
 // Neither library removes the bytes of a deleted entry: raft-wal frees whole segments, which on a quiet node last for
-// months, and bbolt only reuses pages. Both formats allow zeros in their place, so former versions read the result.
+// months, and bbolt only reuses pages. Both formats allow zeros in their place.
 
 // scrub is Store.Scrub.
 func (l *log) scrub() (before uint64, err error) {

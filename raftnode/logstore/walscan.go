@@ -92,7 +92,7 @@ func readWALMeta(dir string) (types.PersistentState, error) {
 
 // checkWALFiles looks for segments with ids that the metadata has not assigned. The library stores
 // an assigned id durably before it creates the file. Such a file therefore means that the metadata
-// is an older version.
+// was rolled back.
 func checkWALFiles(dir string, state types.PersistentState) error {
 	files, err := os.ReadDir(dir)
 	if err != nil {

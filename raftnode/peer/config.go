@@ -62,8 +62,6 @@ type Config struct {
 	Locate func(peer, address string) string
 	// OnNotice returns the reply to what a dialer has sent with Notify. The dialer has proved nothing.
 	OnNotice func(notice []byte) (reply []byte)
-	// Questions says that this node serves Mux.QuestionListener.
-	Questions bool
 	// TLS secures the connections; nil means plain TCP.
 	TLS TLS
 	// Listener, if not nil, is used instead of listening on Listen. The Mux closes it.
@@ -111,7 +109,7 @@ const (
 	KindGRPC Kind = 2
 	// KindAPI carries client calls that a node forwards.
 	KindAPI Kind = 3
-	// KindQuestions carries the small questions that reads wait for. See Mux.TakesQuestions.
+	// KindQuestions carries the small questions that reads wait for.
 	KindQuestions Kind = 4
 )
 

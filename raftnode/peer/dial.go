@@ -119,9 +119,6 @@ func (m *Mux) dialHandshake(conn net.Conn, kind Kind, id string, steps dialTimer
 	}
 	a, err := readAnswer(conn)
 	theirs = a.cluster
-	if err == nil && (a.reason == Accepted || a.reason == ReasonKind) && a.id == id {
-		m.questioned.Store(id, a.questions)
-	}
 	var version versionError
 	switch {
 	case errors.As(err, &version):

@@ -48,10 +48,9 @@
 //	        1+n   members of its cluster as text
 //	        1+n   features; bit 0 of the first byte says that it takes questions
 //
-// Older versions know only the first four fields of a hello and the first three of an answer. Each
-// later field is empty if it has no value, and may be left out at the end. Bytes of the body after
-// the last field belong to later versions and are skipped. After an accepted answer the connection
-// carries Raft's messages, HTTP/2 or questions.
+// A hello needs its first four fields, and an answer its first three. Each later field is empty if it has no value, and
+// may be left out at the end. Bytes of the body after the last field belong to later versions and are skipped. After an
+// accepted answer the connection carries Raft's messages, HTTP/2 or questions.
 //
 // # Notices
 //

@@ -121,7 +121,6 @@ func (m *Mux) acceptHandshake(conn net.Conn) (_ *Conn, _ Refusal, err error) {
 		m.cfg.OnAddress(h.fromID, h.address)
 	}
 	a := answer{reason: Accepted, id: m.cfg.NodeID, life: m.life(), cluster: m.clusterInfo()}
-	a.questions = m.cfg.Questions
 	_, err = conn.Write(a.encode())
 	return c, refusal, err
 }
@@ -145,7 +144,7 @@ func (r *Refusal) remembering(err error, dialer, acceptor string) (seen Director
 func (m *Mux) check(h hello, proved string) (Reason, string) {
 	own := m.clusterInfo()
 	switch {
-	case !h.kind.valid() || h.kind == KindQuestions && !m.cfg.Questions:
+	case !h.kind.valid():
 		return ReasonKind, fmt.Sprintf("node %q does not know %v connections: upgrade it", m.cfg.NodeID, h.kind)
 	case h.cluster.differs(own):
 		return ReasonOtherCluster, otherClusterDetail(m.cfg.NodeID, own, h.fromID, h.cluster)

@@ -3,8 +3,6 @@ package peer
 import (
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tidemark/raftnode/peer/peerpb"
 )
 
@@ -25,10 +23,7 @@ func (i *Info) toProto() *peerpb.InfoResponse {
 		MembershipIndex: i.MembershipIndex, CommitStall: i.CommitStall,
 		ReceivesSnapshot: i.ReceivesSnapshot, SnapshotBytes: i.SnapshotBytes, SnapshotSum: i.SnapshotSum,
 		RefusesSnapshot: i.RefusesSnapshot, PostponedSnapshots: i.PostponedSnapshots,
-		StalenessNanos: int64(i.Staleness),
-	}
-	if i.JudgesPace {
-		r.Behind = proto.String(i.Behind)
+		StalenessNanos: int64(i.Staleness), Behind: new(i.Behind),
 	}
 	if t := i.Transfer; t != (Transfer{}) {
 		r.Transfer = &peerpb.Transfer{
@@ -54,7 +49,7 @@ func infoOf(r *peerpb.InfoResponse) Info {
 		MembershipIndex: r.GetMembershipIndex(), CommitStall: r.GetCommitStall(),
 		ReceivesSnapshot: r.GetReceivesSnapshot(), SnapshotBytes: r.GetSnapshotBytes(), SnapshotSum: r.GetSnapshotSum(),
 		RefusesSnapshot: r.GetRefusesSnapshot(), PostponedSnapshots: r.GetPostponedSnapshots(),
-		JudgesPace: r.Behind != nil, Behind: r.GetBehind(), Staleness: time.Duration(r.GetStalenessNanos()),
+		Behind: r.GetBehind(), Staleness: time.Duration(r.GetStalenessNanos()),
 	}
 	if t := r.GetTransfer(); t != nil {
 		i.Transfer = Transfer{

@@ -26,8 +26,6 @@ type Mux struct {
 	refusals  refusalLog
 	// roundTrips are those to the other nodes, by id.
 	roundTrips roundtrip.Table
-	// questioned has a bool for each node that has answered a dial: whether it takes questions.
-	questioned sync.Map
 
 	// ctx ends when the Mux closes; wg counts its goroutines.
 	ctx    context.Context

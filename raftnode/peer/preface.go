@@ -61,8 +61,6 @@ type answer struct {
 	life    DirectoryState
 	detail  string
 	cluster clusterInfo
-	// questions says that the acceptor takes connections of KindQuestions.
-	questions bool
 }
 
 func (h hello) encode() []byte {
@@ -76,7 +74,7 @@ func (a answer) encode() []byte {
 	history, members := a.cluster.encode()
 	return encodePreface(byte(a.reason), answerFields,
 		a.id, a.life.Incarnation, truncate(a.detail, maxField),
-		a.life.encode(), history, members, encodeFeatures(a.questions))
+		a.life.encode(), history, members, answerFeatures)
 }
 
 // encodePreface encodes a preface. Each field may have at most maxField bytes. Empty fields at the
@@ -168,7 +166,7 @@ func readAnswer(r io.Reader) (answer, error) {
 	}
 	a := answer{
 		reason: Reason(tag), id: f[0], life: decodeLife(f[1], f[3]), detail: f[2],
-		cluster: decodeClusterInfo(f[4], f[5]), questions: decodeFeatures(f[6]),
+		cluster: decodeClusterInfo(f[4], f[5]),
 	}
 	if a.reason == Accepted {
 		err = errors.Join(

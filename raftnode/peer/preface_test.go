@@ -18,7 +18,7 @@ func TestHelloGoldenBytes(t *testing.T) {
 		t.Errorf("hello is %q, want %q", got, want)
 	}
 	a := answer{reason: ReasonNotMember, id: "n2", detail: "no"}
-	want = "TMRP\x01\x06\x00\x07\x02n2\x00\x02no"
+	want = "TMRP\x01\x06\x00\x0c\x02n2\x00\x02no\x00\x00\x00\x01\x01"
 	if got := string(a.encode()); got != want {
 		t.Errorf("answer is %q, want %q", got, want)
 	}
@@ -37,7 +37,7 @@ func TestPrefaceRoundTripAtTheLimits(t *testing.T) {
 	if rest, _ := io.ReadAll(r); string(rest) != "rest" {
 		t.Errorf("%q is left after the preface, want the bytes that followed it", rest)
 	}
-	a := answer{Accepted, h.fromID, h.from, "", cluster, true}
+	a := answer{Accepted, h.fromID, h.from, "", cluster}
 	if got, err := readAnswer(bytes.NewReader(a.encode())); err != nil || got != a {
 		t.Fatalf("got %+v, %v", got, err)
 	}

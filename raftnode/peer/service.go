@@ -102,7 +102,6 @@ func introduction(p *peerpb.Introduction) Introduction {
 }
 
 // NotHeard is returned by Term if the node knows no leader of its term, or would elect another one.
-// It also stands for nodes of older versions, which do not report the time.
 const NotHeard = time.Duration(-1)
 
 // Candidate is a node that wants to stand for election.
@@ -130,7 +129,7 @@ type Info struct {
 	LeaderID string
 	// NotServingReason is empty if the node can serve.
 	NotServingReason string
-	// Level is the highest feature level that the node understands; 0 if it does not report one.
+	// Level is the highest feature level that the node understands.
 	Level uint32
 	// DiskLow says that its disk is nearly full. It should not lead if another node can.
 	DiskLow bool
@@ -144,7 +143,7 @@ type Info struct {
 	// MembershipIndex is the index of the last membership change that the node has applied.
 	MembershipIndex uint64
 	// CommitStall says why the node has seen no commit for seconds although one is due. It is empty
-	// otherwise, and for nodes of older versions.
+	// otherwise.
 	CommitStall string
 	// ReceivesSnapshot says that a snapshot is arriving. SnapshotBytes is how much the node has kept of
 	// one whose transfer broke, and SnapshotSum the CRC-32C of that.
@@ -157,10 +156,8 @@ type Info struct {
 	RefusesSnapshot bool
 	// PostponedSnapshots says, by member, why this leader sends no snapshot for now.
 	PostponedSnapshots map[string]string
-	// Behind says why the node does not keep up, and is empty if it does. JudgesPace is false for older
-	// versions, which do not report that.
-	Behind     string
-	JudgesPace bool
+	// Behind says why the node does not keep up, and is empty if it does.
+	Behind string
 	// Staleness is how old its data may be; 0 if that is unknown.
 	Staleness time.Duration
 }

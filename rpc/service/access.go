@@ -35,24 +35,10 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 		return changed, fmt.Errorf("%w: this is its only key; rotate the key, or create another one first",
 			tidemark.ErrLastAdmin)
 	}
-	level := fsm.LevelAccess
-	if c.Grant.Verbs.Has(tidemark.VerbInspect) {
-		level = fsm.LevelInspect
-	}
-	if c.Grant.Participants || strings.Contains(string(c.Principal), "#") {
-		level = fsm.LevelParticipants
-	}
-	if c.Grant.Verbs&tidemark.UserVerbs != 0 {
-		level = fsm.LevelUserVerbs
-	}
-	if c.Grant.Verbs.Has(tidemark.VerbModerate) {
-		level = fsm.LevelModeration
-	}
 	if c.Grant.AsUser {
-		level = fsm.LevelViews
-	}
-	if err := s.levels.need(ctx, level); err != nil {
-		return changed, err
+		if err := s.levels.need(ctx, fsm.LevelViews); err != nil {
+			return changed, err
+		}
 	}
 	command := fsm.ChangeAccess{
 		AccessChange: *c, WallTime: tidemark.Time(max(0, time.Now().UnixNano())),
@@ -70,7 +56,8 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 			return changed, err
 		}
 		changed = AccessChanged{confirm(ctx, s.node, w.Position.Index), w.Position}
-		if c.Action == tidemark.RevokePrincipal && level < fsm.LevelParticipants { // a device gets no new token
+		isDevice := strings.Contains(string(c.Principal), "#")
+		if c.Action == tidemark.RevokePrincipal && !isDevice { // a device gets no new token
 			awaitNextSecond(ctx, s.options.Auth.Rules().NotBefore(c.Principal))
 		}
 		return changed, nil

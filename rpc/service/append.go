@@ -8,14 +8,12 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/raftlog"
-	"tidemark/rpc/internal/wholestore"
 )
 
 // appender has the steps that single appends, batches and streams share.
 type appender struct {
 	node      raftlog.Proposer
 	store     Store
-	whole     wholestore.Store
 	admission *admission
 	guard     *guard
 	leader    *leaderWatch
@@ -66,13 +64,7 @@ func (ap *appender) prepare(ctx context.Context, a *fsm.Append) error {
 	if err := validateAppend(a); err != nil {
 		return err
 	}
-	if err := ap.guard.authorizeAppend(ctx, a); err != nil {
-		return err
-	}
-	if !needsFanOut(a) {
-		return nil
-	}
-	return ap.levels.need(ctx, fsm.LevelFanOut)
+	return ap.guard.authorizeAppend(ctx, a)
 }
 
 // validateAppend reports the first broken rule. Field names are built only then, because this
@@ -97,9 +89,6 @@ func validateAppend(a *fsm.Append) error {
 	}
 	return a.FanOut.Validate("", a.Draft.Timeline)
 }
-
-// needsFanOut reports whether an append asks for what came with fsm.LevelFanOut.
-func needsFanOut(a *fsm.Append) bool { return a.AdvanceSender || !a.FanOut.None() }
 
 // reachesSet reports whether an append goes to the recipient set. After an error of the store it says so.
 func (ap *appender) reachesSet(a *fsm.Append) bool {
@@ -129,7 +118,7 @@ func (ap *appender) appended(ctx context.Context, given any, took time.Duration)
 
 // inboxesOf returns how many inboxes an append reaches at most, by the applied state.
 func (ap *appender) inboxesOf(a *fsm.Append) (int, error) {
-	if quiet, err := ap.whole.IsQuietReaction(&a.Draft); err != nil || quiet {
+	if quiet, err := ap.store.IsQuietReaction(&a.Draft); err != nil || quiet {
 		return len(a.FanOut.Inboxes) + 2, err // its sender's and the author's
 	}
 	if !ap.reachesSet(a) {

@@ -160,9 +160,6 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 	if err != nil && received.Last {
 		return a.end(err)
 	}
-	if a.service.store.Level() < fsm.LevelTerms {
-		received.Command = nil // it may have a field, even an empty one, that would stop an older member
-	}
 	if err == nil {
 		err = Within("append", validateAppend(received.Append))
 	}
@@ -176,17 +173,12 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		a.next.refuse(received.Tag, err)
 		return received.More || a.propose(true)
 	}
-	if needsFanOut(received.Append) {
-		if err := a.service.levels.need(a.ctx, fsm.LevelFanOut); err != nil {
-			return a.refuseOrEnd(received, err)
-		}
-	}
 	if a.held.has(received.Append.Draft.Timeline) || a.service.slowTimed(received.Append) != nil {
 		return a.hold(received)
 	}
 	a.held.passed = true
 	if !received.Append.FanOut.None() || a.service.appender.reachesSet(received.Append) ||
-		reachesFollowers(a.service.whole, &received.Append.Draft) {
+		reachesFollowers(a.service.store, &received.Append.Draft) {
 		return a.takeFanOut(received)
 	}
 	command := received.command()
@@ -207,15 +199,6 @@ func (a *appendStream) hold(received *StreamedAppend) bool {
 		a.room = room{}
 	}
 	return a.held.add(received) || a.end(errTimersLag)
-}
-
-// refuseOrEnd answers an append with an error that is final, and ends the stream with any other.
-func (a *appendStream) refuseOrEnd(received *StreamedAppend, err error) bool {
-	if !IsFinal(err) {
-		return a.endAfter(err)
-	}
-	a.next.refuse(received.Tag, err)
-	return received.More || a.propose(true)
 }
 
 // takeFanOut proposes an append alone, because it may have to wait for the turn of its conversation.

@@ -64,9 +64,6 @@ type BackupOptions struct {
 	// After and Stale are as in Backup and BackupStale.
 	After *tidemark.Position
 	Stale bool
-	// WithGrace puts the archive's grace into the header of a full backup. A program below feature level 15 cannot
-	// read such a header, and so could not take the backup.
-	WithGrace bool
 	// Reported says that the caller calls ReportBackup when it has stored the backup. It does not count until then.
 	Reported bool
 }
@@ -196,13 +193,7 @@ func (b *backups) source(ctx context.Context, o BackupOptions) (func() (io.ReadC
 	if b.openSnapshot == nil {
 		return nil, errors.New("service: Options.OpenSnapshot is required for a backup")
 	}
-	return func() (io.ReadCloser, error) {
-		snapshot, err := b.openSnapshot()
-		if header, ok := snapshot.(interface{ OmitGrace() }); ok && err == nil && !o.WithGrace {
-			header.OmitGrace()
-		}
-		return snapshot, err
-	}, nil
+	return func() (io.ReadCloser, error) { return b.openSnapshot() }, nil
 }
 
 // sendBackup streams what open returns. Each piece that is read or sent is a step of work.

@@ -52,11 +52,6 @@ func (s *Service) AppendBatch(ctx context.Context, b *Batch) (BatchResult, error
 		}
 	}
 	valid := b.valid(errs)
-	if slices.ContainsFunc(valid, needsFanOut) {
-		if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
-			return BatchResult{}, err
-		}
-	}
 	items := b.Items
 	result, err := onLeader(ctx, s.leader, func(ctx context.Context) (_ BatchResult, err error) {
 		var changed bool
@@ -124,7 +119,7 @@ func (ap *appender) checkReach(appends []*fsm.Append, atomic bool) error {
 	if err := ap.checkFanOuts(appends); err != nil || !atomic {
 		return err
 	}
-	return checkFollowers(ap.whole, appends)
+	return checkFollowers(ap.store, appends)
 }
 
 // settlePatience is for how long settleArchived begins appends.

@@ -17,9 +17,6 @@ func (s *Service) UpdateBlocks(ctx context.Context, c *fsm.UpdateBlocks) (tidema
 	if err := s.guard.authorize(ctx, updatesBlocks(c.User)); err != nil {
 		return tidemark.Position{}, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelBlocks); err != nil {
-		return tidemark.Position{}, err
-	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (tidemark.Position, error) {
 		w, err := propose[fsm.AckResult](ctx, s.proposer, c.Encode())
 		if err == nil {
@@ -59,10 +56,7 @@ func (s *Service) ListBlocks(ctx context.Context, r *BlocksRequest) (list BlockL
 	if err != nil {
 		return list, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelBlocks); err != nil {
-		return list, err
-	}
-	blocks, applied, err := s.whole.Blocks(r.User)
+	blocks, applied, err := s.store.Blocks(r.User)
 	if err != nil {
 		return list, err
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
@@ -27,9 +26,9 @@ type ChangesRequest struct {
 	Waits       bool
 	// WithoutContent is as in ReadRequest.
 	WithoutContent bool
-	// WithParticipants adds the changes of participants, which the consumers of older versions do not know.
+	// WithParticipants adds the changes of participants.
 	WithParticipants bool
-	// WithDialogs and WithInboxes are those of tidemark.ChangesQuery.
+	// WithDialogs and WithInboxes are those of query.ChangesQuery.
 	WithDialogs, WithInboxes bool
 }
 
@@ -86,9 +85,6 @@ func orCause(ctx context.Context, err error) error {
 func (s *Service) beginChanges(ctx context.Context, r *ChangesRequest) error {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.CallTimeout)
 	defer cancel()
-	if err := s.levels.need(ctx, fsm.LevelChangeFeed); err != nil {
-		return err
-	}
 	if r.Waits || r.Now {
 		if _, err := s.gate.await(ctx, &r.Consistency); err != nil {
 			return err

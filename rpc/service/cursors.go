@@ -59,10 +59,6 @@ func validateAck(a *Ack) (failed []*tidemark.TimelineError, err error) {
 	return validateAcks("items", a)
 }
 
-// PartialAcks reports whether all members know acknowledgements that may fail in part. Before that,
-// such an acknowledgement does everything or nothing.
-func (s *Service) PartialAcks() bool { return s.acker.mayFailInPart() }
-
 // acker moves cursors, for Ack and for reads that carry an acknowledgement.
 type acker struct {
 	store    Store
@@ -74,8 +70,6 @@ type acker struct {
 	remote Remote
 	onAck  func(context.Context, *Ack, *Acked)
 }
-
-func (k *acker) mayFailInPart() bool { return k.store.Level() >= fsm.LevelPartialAcks }
 
 // ack moves cursors by items that are valid. failed are the others.
 func (k *acker) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineError) (Acked, error) {
@@ -92,23 +86,10 @@ func (k *acker) ack(ctx context.Context, a Ack, failed []*tidemark.TimelineError
 func (k *acker) prepare(
 	ctx context.Context, a *Ack, failed []*tidemark.TimelineError,
 ) ([]*tidemark.TimelineError, error) {
-	a.Partial = a.Partial && k.mayFailInPart()
 	if len(failed) > 0 && !a.Partial {
 		return nil, failed[0].Err
 	}
-	for i := range a.Items {
-		// Below that level no conversation has collapsed threads, so both marks mean the same.
-		if item := &a.Items[i]; item.MainRead != 0 && k.store.Level() < fsm.LevelThreads {
-			if item.Read == nil || *item.Read < item.MainRead {
-				item.Read = new(item.MainRead)
-			}
-			item.MainRead = 0
-		}
-	}
 	denied, err := k.guard.authorizeAcks(ctx, a)
-	if err == nil && slices.ContainsFunc(a.Items, func(item AckItem) bool { return a.Rewind || item.Floor != nil }) {
-		err = k.levels.need(ctx, fsm.LevelCursorFloors)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -187,7 +168,6 @@ func (k *acker) ackForSync(ctx context.Context, a Ack, failed []*tidemark.Timeli
 // ackAnywhere is ack for a read that carries an acknowledgement: if another node leads, it is done
 // there, and the read goes on here.
 func (k *acker) ackAnywhere(ctx context.Context, a Ack, failed ...*tidemark.TimelineError) (Acked, error) {
-	a.Partial = a.Partial && k.mayFailInPart() // an older leader does not know it
 	acked, err := k.ack(ctx, a, failed)
 	elsewhere, ok := err.(*NotLeaderError)
 	if !ok || k.remote == nil {
@@ -274,9 +254,6 @@ func (s *Service) DeleteCursors(
 		return w, err
 	}
 	if err := s.guard.authorize(ctx, r.allowed); err != nil {
-		return w, err
-	}
-	if err := s.levels.need(ctx, fsm.LevelIdleCursors); err != nil {
 		return w, err
 	}
 	command := fsm.DeleteCursors{IdleSince: tidemark.NoTime}

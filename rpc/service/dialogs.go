@@ -4,11 +4,9 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"slices"
 	"time"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 )
@@ -32,8 +30,6 @@ type DialogList struct {
 	// Token is the next page token, or the next sync token.
 	Token string
 	Shown
-	// KnowsTimers says that the cluster has the feature level for them.
-	KnowsTimers bool
 	// BlocksVersion is nil unless the user itself has called SyncDialogs, and the cluster knows blocks.
 	BlocksVersion *uint64
 }
@@ -63,7 +59,6 @@ func (s *Service) ListDialogs(ctx context.Context, r *DialogsRequest) (list Dial
 		end, err = binary.Append(nil, binary.BigEndian, list.End)
 		list.Token = s.gate.pageToken(name, end)
 	}
-	list.KnowsTimers = s.store.Level() >= fsm.LevelTerms
 	list.Shown = s.gate.shown(&r.Consistency, list.Applied, age)
 	return list, err
 }
@@ -88,12 +83,11 @@ func (s *Service) SyncDialogs(ctx context.Context, r *DialogsRequest) (list Dial
 	if err != nil {
 		return list, err
 	}
-	if s.store.Level() >= fsm.LevelBlocks && (p == access.Unrestricted || p.Principal() == r.User) {
+	if p == access.Unrestricted || p.Principal() == r.User {
 		list.BlocksVersion = new(list.Blocks)
 	}
 	token.DialogSync = list.Sync
 	list.Token = token.String()
-	list.KnowsTimers = s.store.Level() >= fsm.LevelTerms
 	list.Shown = s.gate.shown(&r.Consistency, list.Applied, age)
 	return list, nil
 }
@@ -132,9 +126,6 @@ func (s *Service) awaitDialogs(
 		}
 		return err
 	})
-	if err == nil {
-		err = s.levels.need(ctx, fsm.LevelDialogs)
-	}
 	return &dialogScopes{permissions: p, prefix: prefix}, age, err
 }
 
@@ -178,8 +169,6 @@ type UnreadRequest struct {
 type UnreadList struct {
 	Users []tidemark.UserUnread
 	Shown
-	// KnowsMessages says that the cluster has the feature level for UnreadQuery.Messages.
-	KnowsMessages bool
 }
 
 // GetUnread returns the unread totals of many users.
@@ -192,14 +181,8 @@ func (s *Service) GetUnread(ctx context.Context, r *UnreadRequest) (list UnreadL
 	if err != nil {
 		return list, err
 	}
-	if slices.ContainsFunc(r.Users, func(q tidemark.UnreadQuery) bool { return len(q.Messages) > 0 }) {
-		if err := s.levels.need(ctx, fsm.LevelThreads); err != nil {
-			return list, err
-		}
-	}
 	var applied uint64
 	list.Users, applied, err = s.store.Unread(ctx, r.Users, scopes.of)
-	list.KnowsMessages = s.store.Level() >= fsm.LevelThreads
 	list.Shown = s.gate.shown(&r.Consistency, applied, age)
 	return list, err
 }

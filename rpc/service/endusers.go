@@ -14,7 +14,7 @@ import (
 // a caller without the verbs of a backend, who has a JSON Web Token, is only a participant, or acts in its own
 // timeline, such as inbox/USER.
 func (g *guard) boundsCursors(ctx context.Context, p *access.Permissions, id tidemark.TimelineID) bool {
-	if p.Somewhere()&access.BackendVerbs != 0 || g.store == nil || g.store.Level() < fsm.LevelDeviceCursors {
+	if p.Somewhere()&access.BackendVerbs != 0 {
 		return false
 	}
 	return authn.CallerOf(ctx).Method == authn.Token || !p.On(id).Has(tidemark.VerbAck) ||
@@ -34,6 +34,6 @@ func (g *guard) authorizeAppend(ctx context.Context, a *fsm.Append) error {
 		return err
 	}
 	a.BoundCursors = a.AdvanceSender && g.boundsCursors(ctx, p, a.Draft.Timeline)
-	a.SkipSet = a.SkipSet && g.levels.store.Level() >= fsm.LevelDelivery // before that, every append skips the set
-	return g.levels.admitAppend(ctx, a)
+	a.SkipSet = a.SkipSet && g.store.Level() >= fsm.LevelDelivery // before that, every append skips the set
+	return nil
 }

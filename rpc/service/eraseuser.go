@@ -47,9 +47,6 @@ func (s *Service) EraseUser(ctx context.Context, user tidemark.Principal) (start
 	if err := s.guard.authorize(ctx, s.guard.actsOn(tidemark.VerbEraseUser, user)); err != nil {
 		return started, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
-		return started, err
-	}
 	caller := authn.CallerOf(ctx)
 	command := fsm.EraseUser{User: user, Author: s.guard.authorOf(caller)}
 	// An anonymous caller changes no access. Without security, the record would only keep the user's name.
@@ -61,8 +58,8 @@ func (s *Service) EraseUser(ctx context.Context, user tidemark.Principal) (start
 		if err == nil {
 			err = s.guard.counted(ctx, w.Result.Err)
 		}
-		if keeper, ok := s.options.Housekeeper.(interface{ ErasureStarted() }); ok && err == nil {
-			keeper.ErasureStarted()
+		if err == nil {
+			s.options.Housekeeper.ErasureStarted()
 		}
 		if w.Result.Revoked {
 			confirm(ctx, s.node, w.Position.Index)
@@ -83,10 +80,7 @@ func (s *Service) GetUserErasure(ctx context.Context, user tidemark.Principal) (
 	if _, _, err := s.guard.awaitAllowed(ctx, c, s.guard.actsOn(tidemark.VerbEraseUser, user)); err != nil {
 		return found, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
-		return found, err
-	}
-	job, applied, err := s.whole.Erasure(user)
+	job, applied, err := s.store.Erasure(user)
 	return UserErasure{job, s.gate.shown(c, applied, 0).Position}, err
 }
 
@@ -107,10 +101,7 @@ func (s *Service) ListUserErasures(ctx context.Context, l Listing) (list UserEra
 	if _, _, err := s.guard.awaitAllowed(ctx, &l.Consistency, onCluster(tidemark.VerbAudit)); err != nil {
 		return list, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelUserErasure); err != nil {
-		return list, err
-	}
-	page, err := s.whole.RunningErasures(from, l.PageSize)
+	page, err := s.store.RunningErasures(from, l.PageSize)
 	list = UserErasureList{Jobs: page.Jobs, Position: s.gate.shown(&l.Consistency, page.Applied, 0).Position}
 	if page.Next != nil {
 		list.NextPageToken = s.gate.pageToken(name, page.Next)

@@ -166,7 +166,7 @@ func (r *erasures) record(ctx context.Context, job *erasure.Job, p *erasure.Prog
 	s := r.service
 	command := fsm.RecordErasure{User: job.User, Version: job.Version, Progress: *p, Outage: outage}.Encode()
 	if p.Phase == erasure.Done && !job.Again && s.options.Auth != nil {
-		// From fsm.LevelExactErasures on, the state machine replaces this detail.
+		// The state machine replaces this detail, if it has kept the counts of the job.
 		ended := erasure.Job{Progress: *p}
 		member := &authn.Credential{Method: authn.Member, Name: s.nodeID}
 		act := s.trail.newAct(member, "user.erased", ended.Summary(job.User))

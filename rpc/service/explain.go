@@ -7,7 +7,6 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/rpc/internal/wholestore"
 )
 
 // ExplainRequest asks what became of a message, by its SeqID or else by its ID.
@@ -102,11 +101,7 @@ func (s *Service) explain(
 	}
 	e.Inboxes = e.Inboxes[:min(len(e.Inboxes), r.MaxItems)]
 	e.Cursors = e.Cursors[:min(len(e.Cursors), r.MaxItems)]
-	receipts, ok := s.guard.history.stored(viewer).(query.ReceiptSight)
-	if !ok {
-		return e, nil, wholestore.ErrPartial
-	}
-	user, err := receipts.ExplainUser(r.Timeline, e.Message.SeqID, r.User, inbox)
+	user, err := s.guard.history.stored(viewer).ExplainUser(r.Timeline, e.Message.SeqID, r.User, inbox)
 	if user.Reach == tidemark.ReachNotInInbox && !seesInbox {
 		user.Reach = tidemark.ReachNotFetched
 	}
@@ -115,11 +110,10 @@ func (s *Service) explain(
 
 // ReceiptsFrom returns the From of a cursor that has just moved. If the store cannot tell, the marks are no receipt.
 func (s *Service) ReceiptsFrom(c *tidemark.Cursor) tidemark.SeqID {
-	receipts, ok := s.guard.history.stored(nil).(query.ReceiptSight)
-	if !ok || !c.Timeline.HasDialogs() {
+	if !c.Timeline.HasDialogs() {
 		return 0
 	}
-	from, err := receipts.ReceiptsFrom(c.Timeline, tidemark.Principal(c.Reader.User()))
+	from, err := s.store.ReceiptsFrom(c.Timeline, tidemark.Principal(c.Reader.User()))
 	if err != nil {
 		return c.Delivered + 1
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/archive"
 	"tidemark/internal/query"
 )
@@ -16,9 +15,6 @@ func (o *ArchiveOperator) GiveUpRun(ctx context.Context, name string) (given arc
 		return given, tidemark.Invalid("object", "must be a name that the verification of the archive lists")
 	}
 	if err := o.guard.authorize(ctx, onCluster(tidemark.VerbAdmin)); err != nil {
-		return given, err
-	}
-	if err := o.trail.levels.need(ctx, fsm.LevelLostRuns); err != nil {
 		return given, err
 	}
 	return onLeader(ctx, o.leader, func(ctx context.Context) (given archive.GivenUp, err error) {

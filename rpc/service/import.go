@@ -30,28 +30,6 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	}
 	revised := slices.ContainsFunc(c.Items,
 		func(item fsm.ImportItem) bool { return item.Revision != nil || item.Revises != nil })
-	level := fsm.LevelImports
-	if len(c.Items) == 0 || revised {
-		level = fsm.LevelRevisedImports
-	}
-	if slices.ContainsFunc(c.Items, hasExpiry) {
-		level = fsm.LevelTerms
-	}
-	if err := s.levels.need(ctx, level); err != nil {
-		return w, err
-	}
-	for i := range c.Items {
-		if err := s.levels.needForTags(ctx, &c.Items[i].Draft); err != nil {
-			return w, err
-		}
-	}
-	if s.store.Level() < fsm.LevelTerms { // reads return both at every level, but here only attributes can keep them
-		for i := range c.Items {
-			c.Items[i].Thread = 0
-			c.Items[i].Silent = false
-		}
-		encoded = c.Encode()
-	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ImportResult], error) {
 		w, err := proposeAct[fsm.ImportResult](ctx, s.trail, encoded, "import",
 			fmt.Sprintf("%d entries into %s from SeqId %d", len(c.Items), c.Timeline, c.First))
@@ -67,11 +45,6 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 		s.trimmer.countMessages(&w.Result.Head)
 		return w, nil
 	})
-}
-
-func hasExpiry(item fsm.ImportItem) bool {
-	return item.ExpiresAt != 0 ||
-		item.Revision != nil && item.Revision.Expired || item.Revises != nil && item.Revises.Expired
 }
 
 func validateImport(c *fsm.Import, clock Clock) error {

@@ -44,9 +44,6 @@ func (s *Service) ImportMarks(ctx context.Context, m *ImportedMarks) (at tidemar
 	if err := s.guard.authorize(ctx, writes(tidemark.VerbAckAny, m.Timeline)); err != nil {
 		return at, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelAcks); err != nil {
-		return at, err
-	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (at tidemark.Position, err error) {
 		item := AckItem{Timeline: m.Timeline, Read: &m.Read, Participant: true}
 		for users := range slices.Chunk(m.Users, marksPerCommand) {

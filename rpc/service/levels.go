@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -11,9 +12,9 @@ import (
 	"tidemark/internal/failstop/pause"
 )
 
-// needLevelWait is how long a call waits for a feature level: a cluster that was just formed is
-// raised to it within that time.
-const needLevelWait = time.Second
+// needLevelWait is how long a call waits for a feature level. A new leader raises the level within that time, even if
+// it waits for a member that does not answer.
+const needLevelWait = 3 * time.Second
 
 // levelGate holds calls back that need a higher feature level.
 type levelGate struct {
@@ -33,7 +34,7 @@ func (l *levelGate) need(ctx context.Context, level uint32) error {
 	now := time.Now()
 	if missed := l.missed.Load(); missed == nil || now.Sub(*missed) > needLevelWait {
 		for deadline := now.Add(needLevelWait); l.store.Level() < level && time.Now().Before(deadline); {
-			if !pause.For(ctx, needLevelWait/50) {
+			if !pause.For(ctx, 10*time.Millisecond) {
 				return ctx.Err()
 			}
 		}
@@ -42,32 +43,37 @@ func (l *levelGate) need(ctx context.Context, level uint32) error {
 			l.missed.Store(&missed)
 		}
 	}
-	if present := l.store.Level(); present < level {
-		if err := l.node.Ready(); err != nil {
-			return err // the node may not have applied yet that the level was raised
-		}
-		return fmt.Errorf("%w: the call needs feature level %d, and the cluster has %d; "+
-			"it is raised when each member answers and runs a version that knows it",
-			tidemark.ErrUpgradeIncomplete, level, present)
+	present := l.store.Level()
+	if present >= level {
+		return nil
 	}
-	return nil
+	if err := l.node.Ready(); err != nil {
+		return err // the node may not have applied yet that the level was raised
+	}
+	if present < fsm.BaseLevel {
+		return fmt.Errorf("%w: the cluster has feature level %d, and this node serves from level %d on; "+
+			"upgrade or stop each member that runs release 0.5 or earlier, which tidemark status names",
+			tidemark.ErrUpgradeIncomplete, present, fsm.BaseLevel)
+	}
+	return fmt.Errorf("%w: the call needs feature level %d, and the cluster has %d; "+
+		"it is raised when each member answers and runs a version that knows it",
+		tidemark.ErrUpgradeIncomplete, level, present)
 }
 
-// admitAppend refuses an append that needs a higher feature level. It drops what changes nothing at the present one,
-// where no timeline has a timer or collapsed threads.
-func (l *levelGate) admitAppend(ctx context.Context, a *fsm.Append) error {
-	switch timer := a.Draft.Timer; {
-	case timer.Seconds != 0 || timer.At != 0:
-		return l.need(ctx, fsm.LevelTerms)
-	case (timer.Given || a.OwnLine) && l.store.Level() < fsm.LevelTerms:
-		a.Draft.Timer = tidemark.Timer{}
-		a.OwnLine = false
+// admit holds a call back until the cluster has fsm.BaseLevel, so that no handler has to know a lower level.
+func (l *levelGate) admit(ctx context.Context, c Call) error {
+	if c.AnyLevel || l.store == nil || l.store.Level() >= fsm.BaseLevel {
+		return nil
 	}
-	return l.needForTags(ctx, &a.Draft)
+	// A node that has just joined sends its callers on at once. One that forms a cluster is about to have a leader.
+	if err := l.node.Ready(); err != nil && !errors.Is(err, tidemark.ErrNoLeader) {
+		return err
+	}
+	return l.need(ctx, fsm.BaseLevel)
 }
 
-// HasLevel reports whether the cluster has a feature level. Before it says no, this node catches up with the leader.
-func (s *Service) HasLevel(ctx context.Context, level uint32) (bool, error) {
+// hasLevel reports whether the cluster has a feature level. Before it says no, this node catches up with the leader.
+func (s *Service) hasLevel(ctx context.Context, level uint32) (bool, error) {
 	if s.store.Level() >= level {
 		return true, nil
 	}

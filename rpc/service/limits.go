@@ -54,10 +54,6 @@ type Limits struct {
 	// SessionWait is how long a session read waits for its position, if its deadline does not
 	// end the wait sooner.
 	SessionWait time.Duration
-
-	// Deprecated: Use rpc.Transport. Its zero fields take these values.
-	MaxConnectionCalls                            uint32
-	KeepaliveTime, KeepaliveTimeout, KeepaliveMin time.Duration
 }
 
 // DefaultLimits returns the defaults, for a node with a GiB to spare.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/archive"
 	"tidemark/internal/query"
 )
@@ -64,12 +63,7 @@ func (s *Service) ListCursors(ctx context.Context, r *ListCursorsRequest) (list 
 	}
 	page, sight := &list.CursorPage, s.guard.history.sight(ctx, viewer)
 	if r.CountsAbove != nil {
-		if err := s.levels.need(ctx, fsm.LevelLargeConversations); err != nil {
-			return list, err
-		}
-		if stored, counts := s.guard.history.stored(viewer).(query.ReceiptSight); counts {
-			list.ReceiptCounts, err = stored.ReceiptCounts(r.Timeline, uint64(*r.CountsAbove))
-		}
+		list.ReceiptCounts, err = s.guard.history.stored(viewer).ReceiptCounts(r.Timeline, uint64(*r.CountsAbove))
 	}
 	switch {
 	case err != nil:

@@ -93,8 +93,8 @@ type Remote interface {
 
 // Housekeeper learns from the leader's door what its next round has to look at.
 type Housekeeper interface {
-	// ReferencesLeft says that a deletion may have left references in inboxes that still count.
-	ReferencesLeft()
+	// ErasureStarted says that a job to erase a user was started.
+	ErasureStarted()
 	// RevisionsImported says that there may be new revision entries with old times.
 	RevisionsImported()
 }
@@ -118,5 +118,5 @@ type (
 func (noMeter) Appended(bool, time.Duration) {}
 func (noMeter) Refused(string)               {}
 func (noMeter) BackupStalled()               {}
-func (noHousekeeper) ReferencesLeft()        {}
+func (noHousekeeper) ErasureStarted()        {}
 func (noHousekeeper) RevisionsImported()     {}

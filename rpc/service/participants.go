@@ -7,7 +7,6 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/api/settings"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
@@ -25,25 +24,13 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 	if err := prepareParticipants(c); err != nil {
 		return set, err
 	}
-	var actor tidemark.Principal
 	err = s.guard.authorize(ctx, func(p *access.Permissions) error {
 		set.Left = leaves(p, &c.Change) && !p.On(c.Timeline).Has(tidemark.VerbRecipients)
-		actor = p.Principal()
+		c.Actor = p.Principal()
 		return setsParticipants(p, c, set.Left)
 	})
 	if err != nil {
 		return set, err
-	}
-	if err := s.levels.need(ctx, levelOf(&c.Change)); err != nil {
-		return set, err
-	}
-	if c.Message != nil {
-		if err := s.levels.admitAppend(ctx, c.Message); err != nil {
-			return set, err
-		}
-	}
-	if s.store.Level() >= fsm.LevelDialogs {
-		c.Actor = actor
 	}
 	set.Written, err = onLeader(ctx, s.leader, func(
 		ctx context.Context,
@@ -54,18 +41,6 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 		return w, err
 	})
 	return set, err
-}
-
-// levelOf returns the feature level that a change needs.
-func levelOf(c *tidemark.ParticipantChange) uint32 {
-	level := max(fsm.LevelParticipants, settings.Level(c))
-	if slices.ContainsFunc(c.Add, func(join tidemark.Join) bool { return join.MarkRead }) {
-		level = max(level, fsm.LevelDialogs)
-	}
-	if c.Messenger || c.AddedBy != "" {
-		level = max(level, fsm.LevelThreads, fsm.LevelBlocks)
-	}
-	return level
 }
 
 // prepareParticipants validates a command, and addresses its message to the participants.

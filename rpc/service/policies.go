@@ -19,18 +19,10 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 	if err := s.guard.authorize(ctx, setsPolicy(p.Prefix)); err != nil {
 		return w, err
 	}
-	level := fsm.LevelPolicies
-	if p.CursorMaxIdle > 0 || p.CompactRevisionsAfter > 0 {
-		level = fsm.LevelTidy
-	}
-	if p.ArchiveAfter > 0 {
-		level = fsm.LevelArchive
-	}
 	if p.Exact || p.FirstLimit {
-		level = fsm.LevelViews
-	}
-	if err := s.levels.need(ctx, level); err != nil {
-		return w, err
+		if err := s.levels.need(ctx, fsm.LevelViews); err != nil {
+			return w, err
+		}
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.SetPolicyResult], error) {
 		if archive := s.options.Archive; p.ArchiveAfter > 0 && (archive == nil || !archive.Configured()) {

@@ -44,7 +44,7 @@ func (r rank) compare(other rank) int {
 	return cmp.Or(cmp.Compare(other.value, r.value), cmp.Compare(r.id, other.id))
 }
 
-// encode returns the end of a page token. By id it has no value, as in the tokens of older versions.
+// encode returns the end of a page token. By id it has no value.
 func (o TimelineOrder) encode(r rank) []byte {
 	if o == ByID {
 		return []byte(r.id)

@@ -48,7 +48,7 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if err := r.validate(); err != nil {
 		return page, err
 	}
-	if err := s.admitTagOptions(ctx, r); err != nil {
+	if err := r.validateTagOptions(); err != nil {
 		return page, err
 	}
 	held := s.guard.history.hold(archive.HoldOptions{})

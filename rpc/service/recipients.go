@@ -28,9 +28,6 @@ func (s *Service) SetRecipients(
 	if err != nil {
 		return w, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelFanOut); err != nil {
-		return w, err
-	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.SetRecipientsResult], err error) {
 		if w, err = propose[fsm.SetRecipientsResult](ctx, s.proposer, command.Encode()); err == nil {
 			err = w.Result.Err

@@ -34,12 +34,6 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 	if err != nil {
 		return w, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelRevisions); err != nil {
-		return w, err
-	}
-	if err := s.levels.needForTags(ctx, &command.Draft); err != nil {
-		return w, err
-	}
 	if err := s.admitPartial(ctx, command); err != nil {
 		return w, err
 	}
@@ -70,7 +64,7 @@ func (s *Service) admitPartial(ctx context.Context, c *fsm.Revise) error {
 	if len(c.Partial.Remove) > 0 {
 		return s.levels.need(ctx, fsm.LevelPartialEdits)
 	}
-	merges, err := s.HasLevel(ctx, fsm.LevelPartialEdits)
+	merges, err := s.hasLevel(ctx, fsm.LevelPartialEdits)
 	if !merges {
 		c.Partial = nil
 	}

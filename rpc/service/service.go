@@ -16,7 +16,6 @@ import (
 	"tidemark/internal/lookout"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/rpc/internal/wholestore"
 	"tidemark/rpc/service/internal/tail"
 )
 
@@ -88,10 +87,6 @@ type Service struct {
 	meter     Meter
 	logger    *slog.Logger
 
-	// whole has the newer methods of store. If it is a stand-in, partial says why.
-	whole   wholestore.Store
-	partial error
-
 	// The parts own all state. See makeParts.
 	followers followers
 	faults    *faults
@@ -136,11 +131,6 @@ func New(o Options) (*Service, error) {
 	if o.Full != nil {
 		s.node = newSavingNode(&o)
 	}
-	if s.whole, s.partial = wholestore.Of(o.Store); s.partial != nil {
-		s.logger.Warn("the store lacks methods of this release: blocks and erasures cannot be listed, a gateway "+
-			"gets no signals once a user with blocks has connected to it, and without Options.Archive expired "+
-			"text may be read while its removal is late", "error", s.partial)
-	}
 	s.makeParts()
 	s.leader.note()
 	go s.leader.watch()
@@ -166,8 +156,8 @@ func (s *Service) makeParts() {
 		sessionWait: s.limits.SessionWait,
 	}
 	s.levels = &levelGate{node: s.node, store: s.store}
-	history := wholeHistory{s.store, o.Archive, newExpiryWatch(s.node, s.whole, s.partial != nil && o.Archive == nil)}
-	s.guard = &guard{auth: o.Auth, store: s.store, history: history, gate: s.gate, levels: s.levels}
+	history := wholeHistory{s.store, o.Archive, newExpiryWatch(s.node, s.store)}
+	s.guard = &guard{auth: o.Auth, store: s.store, history: history, gate: s.gate}
 	s.erasures = newErasures(s)
 	s.thawer = &thawer{archive: o.Archive, node: s.node, maxBytes: s.limits.MaxBytes / 4}
 	s.leader = &leaderWatch{
@@ -188,12 +178,11 @@ func (s *Service) makeParts() {
 		standby: o.Standby,
 	}
 	s.appender = &appender{
-		node: s.node, store: s.store, whole: s.whole, admission: s.admission, leader: s.leader,
-		guard: s.guard, levels: s.levels, proposer: s.proposer, faults: s.faults, meter: s.meter,
+		node: s.node, store: s.store, admission: s.admission, leader: s.leader,
+		guard: s.guard, proposer: s.proposer, faults: s.faults, meter: s.meter,
 	}
 	s.acker = &acker{
-		store: s.store, guard: s.guard, leader: s.leader, levels: s.levels, proposer: s.proposer,
-		remote: o.Remote, onAck: o.OnAck,
+		store: s.store, guard: s.guard, leader: s.leader, proposer: s.proposer, remote: o.Remote, onAck: o.OnAck,
 	}
 	s.pager = &pager{store: s.store, admission: s.admission, gate: s.gate, guard: s.guard}
 	s.trimmer = &trimmer{
@@ -239,6 +228,8 @@ type Call struct {
 	Always bool
 	// Operating has the call answered even if the node is drained.
 	Operating bool
+	// AnyLevel has the call answered below fsm.BaseLevel too. Such calls form and repair the cluster.
+	AnyLevel bool
 	// IfHistoryOf, if it is not zero, binds the call to the history of a position: a SeqId that
 	// the caller has from there may be that of another message in another history.
 	IfHistoryOf tidemark.Position
@@ -260,11 +251,19 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 		cancel()
 		s.admission.leaveCall(ctx, c.Bytes)
 	}
-	if err := s.gate.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
+	if err := s.awaitState(ctx, c); err != nil {
 		end(err)
 		return nil, nil, err
 	}
 	return withRequestBytes(ctx, c.Bytes), end, nil
+}
+
+// awaitState refuses an admitted call if the cluster's level or history does not suit it.
+func (s *Service) awaitState(ctx context.Context, c Call) error {
+	if err := s.levels.admit(ctx, c); err != nil {
+		return err
+	}
+	return s.gate.refuseOtherHistory(ctx, c.IfHistoryOf)
 }
 
 // admit lets a unary call in, without waiting. admission.leaveCall must follow a success.
@@ -305,7 +304,7 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 		s.faults.checkCorrupt(err)
 		s.admission.streams.release(ctx, 1)
 	}
-	if err := s.gate.refuseOtherHistory(ctx, c.IfHistoryOf); err != nil {
+	if err := s.awaitState(ctx, c); err != nil {
 		end(err)
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"tidemark"
+	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )
@@ -11,18 +12,6 @@ import (
 // Store is what the service reads from; a *pebblestore.Store is one. Each call sees one
 // consistent view. All methods are safe for concurrent use. Reads of one timeline return
 // tidemark.ErrTimelineNotFound if it does not exist.
-//
-// The service also uses newer methods of *pebblestore.Store. If a wrapper lacks them, New finds the wrapped store
-// through SeenBy. While the removal of expired content is late, reads go through SeenBy too, and so bypass a wrapper's
-// own methods. If SeenBy leads to no *pebblestore.Store, as with a test double, New logs a warning, and the service
-// differs in these ways:
-//
-//   - It cannot tell whether the removal of expired content is late, so each read withholds that content by the clock.
-//     Without Options.Archive, a read that does not depend on participation keeps using the Store's own methods. It
-//     withholds, through SeenBy, only after the clock has been in doubt for five seconds.
-//   - A user who has ever blocked somebody is shown as offline. That user's gateway gets no more signals until it
-//     attaches again.
-//   - Calls that list such a user's blocks, or erasures, fail with errors.ErrUnsupported.
 type Store interface {
 	MessageStore
 	CursorStore
@@ -31,7 +20,11 @@ type Store interface {
 	AuditStore
 	ParticipantStore
 	DialogStore
+	UserStore
+	expiryQueue
 	query.TagSight
+	query.ThreadSight
+	query.ReceiptSight
 	Applied() raftlog.Applied
 	// Level returns the feature level of the cluster, as far as this node has applied.
 	Level() uint32
@@ -52,6 +45,10 @@ type MessageStore interface {
 	// CountDeliveries returns how many inboxes a message was delivered to: 0 if there is
 	// no such message.
 	CountDeliveries(timeline tidemark.TimelineID, seq tidemark.SeqID) (int, error)
+	// IsQuietReaction reports whether a draft is a reaction that would reach few inboxes.
+	IsQuietReaction(*tidemark.Draft) (bool, error)
+	// ThreadReach counts the followers of the collapsed threads with some roots, or with a reply.
+	ThreadReach(id tidemark.TimelineID, reply tidemark.SeqID, roots ...tidemark.SeqID) (query.ThreadReach, error)
 }
 
 // CursorStore reads cursors.
@@ -118,6 +115,18 @@ type DialogStore interface {
 	WatchDialogs(func([]query.DialogNews))
 	// DialogUsers pages the users who have a dialog in a timeline, after one of them ("" for the start).
 	DialogUsers(id tidemark.TimelineID, after tidemark.Principal, limit int) ([]tidemark.Principal, error)
+	// JournaledUsers is DialogUsers for those who learn of the timeline's changes by their journals.
+	JournaledUsers(id tidemark.TimelineID, after tidemark.Principal, limit int) ([]tidemark.Principal, error)
+	// PolledTimelines returns the numbers of the timelines that a user polls instead.
+	PolledTimelines(user tidemark.Principal) ([]uint64, error)
+}
+
+// UserStore reads the blocks and the erasures of users.
+type UserStore interface {
+	Blocks(tidemark.Principal) (blocks tidemark.Blocks, applied uint64, err error)
+	HasBlocked(user tidemark.Principal, sender string) (bool, error)
+	Erasure(tidemark.Principal) (job *erasure.Job, applied uint64, err error)
+	RunningErasures(from []byte, limit int) (erasure.Page, error)
 }
 
 // ChangeStore reads the change feed.

@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/rpc/service/internal/check"
@@ -29,9 +28,6 @@ func (s *Service) CountTags(ctx context.Context, r *CountTagsRequest) (counts Ta
 		return counts, err
 	}
 	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, r.allowed)
-	if err == nil {
-		err = s.levels.need(ctx, fsm.LevelTags)
-	}
 	if err != nil {
 		return counts, err
 	}
@@ -78,8 +74,8 @@ func validateTags(tags []string, limit int) error {
 	return err
 }
 
-// admitTagOptions validates those of a read, if it has any.
-func (s *Service) admitTagOptions(ctx context.Context, r *ReadRequest) error {
+// validateTagOptions validates the options for tags, if the read has any.
+func (r *ReadRequest) validateTagOptions() error {
 	switch o := r.Tags; {
 	case o == nil:
 		return nil
@@ -88,16 +84,5 @@ func (s *Service) admitTagOptions(ctx context.Context, r *ReadRequest) error {
 	case len(o.Tags) > 0 && (o.WithoutReactions || o.WithoutReplies):
 		return tidemark.Invalid("tags", "does not go with without_reactions or without_replies")
 	}
-	if err := validateTags(r.Tags.Tags, tidemark.MaxTags); err != nil {
-		return err
-	}
-	return s.levels.need(ctx, fsm.LevelTags)
-}
-
-// needForTags refuses a draft whose tags would be stored and never indexed.
-func (l *levelGate) needForTags(ctx context.Context, d *tidemark.Draft) error {
-	if d.Attributes.Value(tidemark.TagsAttribute) == "" {
-		return nil
-	}
-	return l.need(ctx, fsm.LevelTags)
+	return validateTags(r.Tags.Tags, tidemark.MaxTags)
 }

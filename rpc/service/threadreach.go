@@ -6,7 +6,6 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/query"
-	"tidemark/rpc/internal/wholestore"
 )
 
 // A reply in a collapsed thread writes to each follower, also in a conversation without fan-out. It therefore needs the
@@ -16,7 +15,7 @@ import (
 const maxBatchFollowers = 2 * tidemark.MaxThreadFollowers
 
 // threadReach goes by the applied state. It is zero unless the draft is a reply in a collapsed thread.
-func threadReach(store wholestore.Store, d *tidemark.Draft) (query.ThreadReach, error) {
+func threadReach(store Store, d *tidemark.Draft) (query.ThreadReach, error) {
 	if len(d.Attributes) == 0 {
 		return query.ThreadReach{}, nil
 	}
@@ -28,14 +27,14 @@ func threadReach(store wholestore.Store, d *tidemark.Draft) (query.ThreadReach, 
 
 // reachesFollowers reports whether a draft may have to wait for the turn of its conversation as a reply, and would then
 // hold up the writes that are proposed with it. After an error of the store it says so.
-func reachesFollowers(store wholestore.Store, d *tidemark.Draft) bool {
+func reachesFollowers(store Store, d *tidemark.Draft) bool {
 	r, err := threadReach(store, d)
 	return err != nil || r.Most > 0
 }
 
 // checkFollowers refuses an atomic batch whose replies may reach too many followers. A reply also reaches the senders
 // of the earlier items in its thread, and those whom they mention.
-func checkFollowers(store wholestore.Store, items []*fsm.Append) error {
+func checkFollowers(store Store, items []*fsm.Append) error {
 	reached, joined := 0, map[tidemark.MessagePlace]map[string]bool{}
 	for i := range items {
 		d := &items[i].Draft

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/fsm"
 	"tidemark/internal/query"
 )
 
@@ -45,14 +44,11 @@ func (s *Service) ListThreads(ctx context.Context, r *ThreadsRequest) (list Thre
 		User: r.User, Prefix: r.Prefix, WithPreviews: r.WithPreviews, MaxBytes: r.MaxBytes, Listing: r.Listing,
 	}
 	dialogs, age, err := s.beginDialogs(ctx, &asDialogs, r.PageSize)
-	if err == nil {
-		err = s.levels.need(ctx, fsm.LevelThreads)
-	}
 	if err != nil {
 		return list, err
 	}
 	q.DialogQuery = *dialogs
-	if list.ThreadPage, err = query.Threads(s.guard.history.sight(ctx, nil), q); err != nil {
+	if list.ThreadPage, err = s.guard.history.sight(ctx, nil).Threads(q); err != nil {
 		return list, err
 	}
 	if list.More {

@@ -80,12 +80,8 @@ func actText(text string) string { return strings.ToValidUTF8(text[:min(len(text
 // proposeAct is propose for a command that belongs in the audit trail.
 func proposeAct[T any](ctx context.Context, t *auditTrail, command []byte, action, detail string) (Written[T], error) {
 	caller := authn.CallerOf(ctx)
-	// Anonymous callers go on working during an upgrade, while the cluster cannot keep a trail yet.
-	if caller == nil || caller.Method == authn.Anonymous && t.store.Level() < fsm.LevelAccess {
+	if caller == nil {
 		return propose[T](ctx, t.proposer, command)
-	}
-	if err := t.levels.need(ctx, fsm.LevelAccess); err != nil {
-		return Written[T]{}, err
 	}
 	act := t.newAct(&caller.Credential, action, detail)
 	act.Command = command
@@ -188,7 +184,7 @@ func (t *auditTrail) recordHere(ctx context.Context, act *fsm.Act) error {
 	if t.store == nil {
 		return tidemark.ErrDiskFull
 	}
-	if err := t.levels.need(ctx, fsm.LevelAccess); err != nil {
+	if err := t.levels.need(ctx, fsm.BaseLevel); err != nil {
 		return err
 	}
 	_, err := onLeader(ctx, t.leader, func(ctx context.Context) (Written[fsm.ActResult], error) {

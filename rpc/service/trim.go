@@ -27,22 +27,16 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return w, err
 	}
-	level := fsm.LevelTrims
 	switch {
 	case r.KeepMessages == nil:
 		err = check.SeqID("first_seq_id", r.First)
 	case r.First != 0:
 		err = tidemark.Invalid("keep_messages", "does not go with first_seq_id")
-	default:
-		level = fsm.LevelMessageCounts
 	}
 	if err != nil {
 		return w, err
 	}
 	if err := s.guard.authorize(ctx, writes(tidemark.VerbTrim, r.Timeline)); err != nil {
-		return w, err
-	}
-	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
 	command := fsm.Trim{Timeline: r.Timeline, First: r.First}
@@ -108,9 +102,6 @@ func (s *Service) DeleteTimeline(
 	if err := s.guard.authorize(ctx, deletes(command.Timeline)); err != nil {
 		return w, err
 	}
-	if err := s.levels.need(ctx, fsm.LevelTrims); err != nil {
-		return w, err
-	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.DeleteTimelineResult], err error) {
 		before, _, err := s.store.GetHead(command.Timeline)
 		if err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
@@ -118,9 +109,6 @@ func (s *Service) DeleteTimeline(
 		}
 		detail := string(command.Timeline)
 		w, err = proposeAct[fsm.DeleteTimelineResult](ctx, s.trail, command.Encode(), "delete", detail)
-		if err != nil || w.Result.Left {
-			s.options.Housekeeper.ReferencesLeft() // or may have been left, if the outcome is unknown
-		}
 		if err == nil {
 			err = erasureError(command.Timeline, w.Result.Err)
 		}
@@ -150,14 +138,11 @@ func (s *Service) UpdateTimeline(
 	if err != nil {
 		return w, err
 	}
-	verbs, level := tidemark.VerbRecipients, fsm.LevelTrims
+	verbs := tidemark.VerbRecipients
 	if expiry != nil {
-		verbs, level = verbs|tidemark.VerbTrim, expiry.level
+		verbs |= tidemark.VerbTrim
 	}
 	if err := s.guard.authorize(ctx, writes(verbs, command.Timeline)); err != nil {
-		return w, err
-	}
-	if err := s.levels.need(ctx, level); err != nil {
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.UpdateTimelineResult], err error) {
@@ -177,9 +162,8 @@ func (s *Service) UpdateTimeline(
 	})
 }
 
-// expiryChange has the feature level and the audit record of an update that sets or removes a lifetime or a timer.
+// expiryChange has the audit record of an update that sets or removes a lifetime or a timer.
 type expiryChange struct {
-	level          uint32
 	action, detail string
 }
 
@@ -194,11 +178,11 @@ func expiryChangeOf(c *fsm.UpdateTimeline) (*expiryChange, error) {
 	case err != nil:
 		return nil, err
 	case changesLifetime && changesTimer:
-		return &expiryChange{fsm.LevelTerms, "lifetime", has + orNone(lifetime) + ", timer " + orNone(timer)}, nil
+		return &expiryChange{"lifetime", has + orNone(lifetime) + ", timer " + orNone(timer)}, nil
 	case changesLifetime:
-		return &expiryChange{fsm.LevelLifetimes, "lifetime", has + orNone(lifetime)}, nil
+		return &expiryChange{"lifetime", has + orNone(lifetime)}, nil
 	case changesTimer:
-		return &expiryChange{fsm.LevelTerms, "timer", has + orNone(timer)}, nil
+		return &expiryChange{"timer", has + orNone(timer)}, nil
 	}
 	return nil, nil
 }

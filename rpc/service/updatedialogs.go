@@ -18,28 +18,11 @@ func (s *Service) UpdateDialogs(ctx context.Context, c *fsm.UpdateDialogs) (Acke
 	if err != nil || len(c.Items) == 0 {
 		return Acked{Failed: failed}, err
 	}
-	level := fsm.LevelDialogs
-	for i := range c.Items {
-		item := &c.Items[i]
-		if s.store.Level() < fsm.LevelThreads {
-			item.Read = max(item.Read, item.MainRead)
-			item.MainRead = 0
-		}
-		switch {
-		case item.Notify != 0 || item.RemovedBefore != 0 || len(item.FollowThreads)+len(item.LeaveThreads) > 0:
-			level = fsm.LevelThreads
-		case len(item.ReadTags) > 0:
-			level = max(level, fsm.LevelTags)
-		}
-	}
-	if err := s.levels.need(ctx, level); err != nil {
-		return Acked{}, err
-	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Acked, error) {
 		if err := s.store.DialogsReady(); err != nil {
 			return Acked{}, err
 		}
-		// Released devices learn of the marks by receipts, as after an Ack of the user's floor.
+		// Devices learn of the marks by receipts, as after an Ack of the user's floor.
 		asAck := Ack{Reader: tidemark.ReaderID(c.User), Items: []AckItem{{Floor: new(tidemark.SeqID)}}}
 		return s.acker.propose(ctx, c.Encode(), &asAck, failed)
 	})

@@ -122,7 +122,7 @@ func (g *guard) bindCursor(
 	case binding >= query.AsParticipant:
 		return true, query.Whole
 	case binding == query.IfKnown && (g.store == nil || g.store.Level() < fsm.LevelViews):
-		return false, query.Whole // an older node could not read the command
+		return false, query.Whole // a member below that level could not read the command
 	}
 	return false, binding
 }

@@ -50,7 +50,7 @@ func forEnvelopes(ctx context.Context, withoutContent bool) context.Context {
 	return context.WithValue(ctx, expiredContentKey{}, expiredShown)
 }
 
-// expiryQueue is the part of a wholestore.Store that has lifetimes and timers.
+// expiryQueue is the part of a Store that has lifetimes and timers.
 type expiryQueue interface {
 	Expiries(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
 	DueTimers(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
@@ -80,10 +80,6 @@ type expiryWatch struct {
 	clock Clock
 	// queue is nil while the node has no store.
 	queue expiryQueue
-	// blind says that the queue of a partial store cannot be read, and that reads without a viewer go to that store's
-	// own methods. Withholding would bypass those, so such reads withhold only while a doubt of the clock lasts. All
-	// other reads of a partial store withhold at any time.
-	blind bool
 	// last is nil before the first look.
 	last atomic.Pointer[expiryLook]
 
@@ -96,12 +92,10 @@ type expiryWatch struct {
 	// backlog is the last time at which the removal was late, or 0. It stays late until all that was due then is gone.
 	// Otherwise text would return between the end of a wait and the trims.
 	backlog tidemark.Time
-	// doubted is the last look of a blind watch that has found a lasting doubt.
-	doubted time.Time
 }
 
-func newExpiryWatch(clock Clock, queue expiryQueue, blind bool) *expiryWatch {
-	return &expiryWatch{clock: clock, queue: queue, blind: blind, punctual: time.Now()}
+func newExpiryWatch(clock Clock, queue expiryQueue) *expiryWatch {
+	return &expiryWatch{clock: clock, queue: queue, punctual: time.Now()}
 }
 
 // run looks until stop is closed.
@@ -126,9 +120,6 @@ func (w *expiryWatch) look() (late bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	at, doubt := w.clock.AgreedTime()
-	if w.blind {
-		return w.lookBlindly(doubt)
-	}
 	now := tidemark.Time(at.UnixNano())
 	due, err := firstDue(w.queue, now)
 	if err != nil { // the read fails too, or decides by the lifetimes themselves
@@ -157,19 +148,6 @@ func (w *expiryWatch) look() (late bool) {
 	return w.backlog != 0
 }
 
-// lookBlindly ignores a short doubt, which each start has. It gives the trims expiryPatience after a longer one. The
-// caller holds mu.
-func (w *expiryWatch) lookBlindly(doubt error) (late bool) {
-	if doubt == nil {
-		w.punctual = time.Now()
-	} else if time.Since(w.punctual) >= expiryPatience {
-		w.doubted = time.Now()
-	}
-	late = time.Since(w.doubted) < expiryPatience
-	w.last.Store(&expiryLook{at: time.Now(), trusted: doubt == nil, late: late})
-	return late
-}
-
 // isLate reports whether reads withhold now. While the clock is trusted and nothing is late, it costs one load.
 func (w *expiryWatch) isLate() bool {
 	if w.queue == nil {
@@ -184,7 +162,7 @@ func (w *expiryWatch) isLate() bool {
 
 // limit returns a viewer, who may be nil, with what is withheld from the call now.
 func (w *expiryWatch) limit(ctx context.Context, viewer *query.Viewer) *query.Viewer {
-	if always := w.blind && viewer != nil; !always && !w.isLate() {
+	if !w.isLate() {
 		return viewer
 	}
 	wanted, _ := ctx.Value(expiredContentKey{}).(expiredContent)

@@ -102,34 +102,3 @@ func TestTheOldestItemOfBothQueuesIsWatched(t *testing.T) {
 		}
 	}
 }
-
-func TestABlindWatchWithholdsFromViewersAndAfterADoubt(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		held := &heldExpiry{}
-		w := newExpiryWatch(nowClock{held}, held, true)
-		if w.limit(t.Context(), &query.Viewer{}).Withholding == nil {
-			t.Error("a viewer may get expired text")
-		}
-		if w.limit(t.Context(), nil) != nil {
-			t.Error("a read without a viewer bypasses the store's own methods")
-		}
-		held.doubt = errors.New("the clocks differ")
-		if w.look() {
-			t.Error("a short doubt has reads withhold")
-		}
-		time.Sleep(expiryPatience) // in virtual time
-		w.look()
-		held.doubt = nil
-		if !w.look() {
-			t.Error("withheld text returns before its trim")
-		}
-		time.Sleep(expiryPatience) // in virtual time
-		if w.look() {
-			t.Error("reads still withhold after the trims have had their time")
-		}
-	})
-}
-
-type nowClock struct{ Clock }
-
-func (nowClock) Now() time.Time { return time.Now() }

@@ -97,7 +97,7 @@ type writeGroup struct {
 // judge returns nil if a write may join a group. It never waits.
 func (g *writeGroup) judge(w *GroupedWrite) error {
 	s := g.service
-	if s.store == nil || s.store.Level() < fsm.LevelTags || s.store.Applied().History.IsZero() || !s.node.IsLeader() {
+	if s.store == nil || s.store.Level() < fsm.BaseLevel || s.store.Applied().History.IsZero() || !s.node.IsLeader() {
 		return errAlone
 	}
 	if err := s.admit(w.Context, w.Call); err != nil {
@@ -110,9 +110,6 @@ func (g *writeGroup) judge(w *GroupedWrite) error {
 	if w.Ack != nil {
 		return g.judgeAck(w)
 	}
-	if w.Append.Draft.Timer != (tidemark.Timer{}) && s.store.Level() < fsm.LevelTerms {
-		return errAlone
-	}
 	if err := s.appender.prepare(w.Context, w.Append); err != nil {
 		return err
 	}
@@ -123,7 +120,7 @@ func (g *writeGroup) judge(w *GroupedWrite) error {
 	if inboxes, err := s.appender.inboxesOf(w.Append); err != nil || inboxes+mentions >= raftlog.LightWeight {
 		return errAlone
 	}
-	if reachesFollowers(s.whole, &w.Append.Draft) {
+	if reachesFollowers(s.store, &w.Append.Draft) {
 		return errAlone
 	}
 	if w.proposing = s.admission.proposals.TakeNow(clientOf(w.Context), 1); !w.proposing {
@@ -171,7 +168,7 @@ func (g *writeGroup) add(w *GroupedWrite) {
 // propose returns g, which must not be empty.
 func (g *writeGroup) propose() *writeGroup {
 	commands := make([][]byte, 0, g.size())
-	if g.merged = len(g.acks) > 1 && g.service.store.Level() >= fsm.LevelAcks; g.merged {
+	if g.merged = len(g.acks) > 1; g.merged {
 		all := fsm.Acks{Acks: make([]Ack, len(g.acks))}
 		for i, w := range g.acks {
 			all.Acks[i] = *w.Ack

@@ -1,7 +1,6 @@
 package switchboard
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -22,8 +21,7 @@ const (
 )
 
 // BlockStore is where a board reads blocks. Each change of them must reach DialogsChanged, as news of the user without
-// a timeline. Blocks may return errors.ErrUnsupported for a user whose blocks it cannot list. That user is then shown
-// as offline, and a gateway with a session of that user gets no more signals.
+// a timeline.
 type BlockStore interface {
 	Blocks(user tidemark.Principal) (blocks tidemark.Blocks, applied uint64, err error)
 	HasBlocked(user tidemark.Principal, sender string) (bool, error)
@@ -93,7 +91,7 @@ func (b *Board) takeBlocks(l *line, response *pb.AttachResponse) {
 }
 
 // fillBlocks reads the blocks that a response names, and adds those for its presence.
-func (b *Board) fillBlocks(l *line, response *pb.AttachResponse) error {
+func (b *Board) fillBlocks(response *pb.AttachResponse) error {
 	for _, p := range response.GetPresence() {
 		if p.GetDevices() > 0 {
 			response.Blocks = append(response.Blocks, &pb.UserBlocks{User: p.GetUser()})
@@ -101,17 +99,10 @@ func (b *Board) fillBlocks(l *line, response *pb.AttachResponse) error {
 	}
 	for _, told := range response.GetBlocks() {
 		blocks, _, err := b.blocks.Blocks(tidemark.Principal(told.GetUser()))
-		if errors.Is(err, errors.ErrUnsupported) {
-			l.lacksBlocks = l.lacksBlocks || len(told.GetSessions()) > 0
-			showOffline(response, told.GetUser())
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		told.Hashes = blockset.Of(blocks.Users)
-	}
-	if l.lacksBlocks {
-		response.Signals = nil
-		response.Returned = nil
 	}
 	response.Blocks = slices.DeleteFunc(response.Blocks, func(told *pb.UserBlocks) bool {
 		return len(told.GetHashes())+len(told.GetSessions()) == 0
@@ -119,15 +110,7 @@ func (b *Board) fillBlocks(l *line, response *pb.AttachResponse) error {
 	return nil
 }
 
-func showOffline(response *pb.AttachResponse, user string) {
-	for _, p := range response.GetPresence() {
-		if p.GetUser() == user {
-			p.Devices = 0
-		}
-	}
-}
-
-// applyBlocks completes a response for a gateway that applies blocks. For an older one it drops what it can.
+// applyBlocks completes a response for a gateway that applies blocks. For any other it drops what it can.
 func (b *Board) applyBlocks(l *line, response *pb.AttachResponse) error {
 	b.mu.Lock()
 	keepsPrivacy := l.keepsPrivacy
@@ -135,7 +118,7 @@ func (b *Board) applyBlocks(l *line, response *pb.AttachResponse) error {
 	switch {
 	case b.blocks == nil:
 	case keepsPrivacy:
-		return b.fillBlocks(l, response)
+		return b.fillBlocks(response)
 	default:
 		narrowSignals(response, func(sender, timeline string) bool {
 			unwanted, err := b.isUnwanted(l, sender, timeline)

@@ -49,8 +49,6 @@ type line struct {
 	// or after a change.
 	keepsPrivacy               bool
 	firstBlocks, changedBlocks map[string]struct{}
-	// lacksBlocks says that the store could not list the blocks for a session. Only the line's sender uses it.
-	lacksBlocks bool
 	// These two are those of the first request.
 	restrictsStreaming bool
 	uncheckedUsers     []string

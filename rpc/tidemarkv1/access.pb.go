@@ -85,8 +85,8 @@ type Grant struct {
 	// A principal, or "role:" and a role. Every principal has the role "everyone".
 	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
 	// read, tail, append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import,
-	// changes, inspect, moderate (from feature level 20 on); and without a scope backup, audit, member, admin.
-	// The verbs sign-out and erase-user are about users, need feature level 18, and take a grant of their own.
+	// changes, inspect, moderate; and without a scope backup, audit, member, admin.
+	// The verbs sign-out and erase-user are about users, and take a grant of their own.
 	Verbs []string `protobuf:"bytes,2,rep,name=verbs,proto3" json:"verbs,omitempty"`
 	// A prefix of timeline ids; empty for the whole cluster. It matches whole parts only, which "/"
 	// separates. The part "{sub}" stands for the caller. With the verbs about users it is a prefix of principals,
@@ -96,7 +96,7 @@ type Grant struct {
 	Exact bool `protobuf:"varint,4,opt,name=exact,proto3" json:"exact,omitempty"`
 	Deny  bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
 	// It holds only where the caller is a participant, and only as far as its role goes. It has only the verbs
-	// read, tail, append, revise and ack, and does not deny. It needs feature level 13.
+	// read, tail, append, revise and ack, and does not deny.
 	Participants bool `protobuf:"varint,6,opt,name=participants,proto3" json:"participants,omitempty"`
 	// In a conversation, the grant gives only the rights of the user whom a call names as its reader or sender. In a
 	// timeline that never had participants, it is an ordinary grant. It has only the verbs read, tail, append, revise and
@@ -675,7 +675,7 @@ type ChangeAccessRequest_RevokeKey struct {
 
 type ChangeAccessRequest_RevokePrincipal struct {
 	// A principal. All credentials that it has now are refused, also on open streams. USER#DEVICE signs
-	// one device out for good, and needs feature level 13.
+	// one device out for good.
 	RevokePrincipal string `protobuf:"bytes,8,opt,name=revoke_principal,json=revokePrincipal,proto3,oneof"`
 }
 

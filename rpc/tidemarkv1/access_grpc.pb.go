@@ -37,7 +37,7 @@ const (
 // A caller proves who it is by the certificate of its connection, or by the metadata
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceClient interface {
-	// ChangeAccess makes one change. It needs the verb admin, and feature level 10. It returns when the
+	// ChangeAccess makes one change. It needs the verb admin. It returns when the
 	// change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
 	// sign-out on that user is enough.
 	ChangeAccess(ctx context.Context, in *ChangeAccessRequest, opts ...grpc.CallOption) (*ChangeAccessResponse, error)
@@ -118,7 +118,7 @@ func (c *accessServiceClient) Record(ctx context.Context, in *RecordRequest, opt
 // A caller proves who it is by the certificate of its connection, or by the metadata
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceServer interface {
-	// ChangeAccess makes one change. It needs the verb admin, and feature level 10. It returns when the
+	// ChangeAccess makes one change. It needs the verb admin. It returns when the
 	// change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
 	// sign-out on that user is enough.
 	ChangeAccess(context.Context, *ChangeAccessRequest) (*ChangeAccessResponse, error)

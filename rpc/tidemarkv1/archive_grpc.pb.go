@@ -57,7 +57,7 @@ type ArchiveServiceClient interface {
 	// includes ClaimArchive, and needs the verb admin.
 	AdoptArchive(ctx context.Context, in *AdoptArchiveRequest, opts ...grpc.CallOption) (*AdoptArchiveResponse, error)
 	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
-	// refuses an intact object, and needs the verb admin and feature level 15.
+	// refuses an intact object, and needs the verb admin.
 	GiveUpRun(ctx context.Context, in *GiveUpRunRequest, opts ...grpc.CallOption) (*GiveUpRunResponse, error)
 }
 
@@ -166,7 +166,7 @@ type ArchiveServiceServer interface {
 	// includes ClaimArchive, and needs the verb admin.
 	AdoptArchive(context.Context, *AdoptArchiveRequest) (*AdoptArchiveResponse, error)
 	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
-	// refuses an intact object, and needs the verb admin and feature level 15.
+	// refuses an intact object, and needs the verb admin.
 	GiveUpRun(context.Context, *GiveUpRunRequest) (*GiveUpRunResponse, error)
 	mustEmbedUnimplementedArchiveServiceServer()
 }

@@ -2195,17 +2195,15 @@ type Welcome struct {
 	HeartbeatMillis uint32 `protobuf:"varint,2,opt,name=heartbeat_millis,json=heartbeatMillis,proto3" json:"heartbeat_millis,omitempty"`
 	// When the token ends the session, unless it is renewed. It does not depend on the device's clock.
 	ExpiresInMillis *uint64 `protobuf:"varint,3,opt,name=expires_in_millis,json=expiresInMillis,proto3,oneof" json:"expires_in_millis,omitempty"`
-	// The gateway knows Watch.merge_receipts.
+	// It is always true.
 	MergesReceipts bool `protobuf:"varint,4,opt,name=merges_receipts,json=mergesReceipts,proto3" json:"merges_receipts,omitempty"`
-	// The gateway knows the requests about dialogs. While the cluster does not, they fail with UPGRADE_INCOMPLETE.
+	// It is always true.
 	KnowsDialogs bool `protobuf:"varint,5,opt,name=knows_dialogs,json=knowsDialogs,proto3" json:"knows_dialogs,omitempty"`
-	// The gateway knows count_tags, the options of read for tags, and read_tags. While the cluster does not, they
-	// fail with UPGRADE_INCOMPLETE.
+	// It is always true.
 	KnowsTags bool `protobuf:"varint,6,opt,name=knows_tags,json=knowsTags,proto3" json:"knows_tags,omitempty"`
-	// The gateway knows DeviceFrame.accept_withheld.
+	// It is always true.
 	KnowsWithheld bool `protobuf:"varint,7,opt,name=knows_withheld,json=knowsWithheld,proto3" json:"knows_withheld,omitempty"`
-	// The gateway knows the requests and fields of feature level 20: timers, collapsed threads, levels and blocks. The
-	// cluster has that level if its answers to sync_dialogs have blocks_version.
+	// It is always true.
 	KnowsTerms bool `protobuf:"varint,8,opt,name=knows_terms,json=knowsTerms,proto3" json:"knows_terms,omitempty"`
 	// The gateway has a search server to pass searches to.
 	Searches      bool `protobuf:"varint,9,opt,name=searches,proto3" json:"searches,omitempty"`

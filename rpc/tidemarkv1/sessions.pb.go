@@ -396,7 +396,7 @@ type ListSessionsResponse struct {
 	// All gateways that are attached, and those of them that did not answer in time.
 	Gateways       []string `protobuf:"bytes,3,rep,name=gateways,proto3" json:"gateways,omitempty"`
 	SilentGateways []string `protobuf:"bytes,4,rep,name=silent_gateways,json=silentGateways,proto3" json:"silent_gateways,omitempty"`
-	// Only with with_figures, by gateway. A gateway of an older version reports none.
+	// Only with with_figures, by gateway.
 	Figures       []*GatewayFigures `protobuf:"bytes,5,rep,name=figures,proto3" json:"figures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -728,14 +728,13 @@ type AttachRequest struct {
 	Answers  []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Only in the first: a random number of the process. The stream replaces any other with the same one.
 	Instance uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
-	// Send these four only if the first response has routes_signals.
 	// Only in the first: the gateway lists the conversations that it follows, and needs no signals of others.
 	ListsFollows bool            `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
 	Follows      []*WatchChange  `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
 	Signals      []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
 	// Only in the first: the gateway acts on AttachResponse.blocks and private_receipts.
 	KeepsPrivacy bool `protobuf:"varint,10,opt,name=keeps_privacy,json=keepsPrivacy,proto3" json:"keeps_privacy,omitempty"`
-	// Only in the first, and only if the first response has restricts_streaming: the gateway gets streamed text only from
+	// Only in the first: the gateway gets streamed text only from
 	// backends and from unchecked_users.
 	RestrictStreaming bool     `protobuf:"varint,11,opt,name=restrict_streaming,json=restrictStreaming,proto3" json:"restrict_streaming,omitempty"`
 	UncheckedUsers    []string `protobuf:"bytes,12,rep,name=unchecked_users,json=uncheckedUsers,proto3" json:"unchecked_users,omitempty"`
@@ -1006,7 +1005,7 @@ type WatchChange struct {
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	Ended    bool   `protobuf:"varint,2,opt,name=ended,proto3" json:"ended,omitempty"`
 	// When the gateway began to listen, by AttachResponse.clock_micros. The leader passes on the receipts or signals since
-	// then that it still has. Send this only if the first response has routes_signals.
+	// then that it still has.
 	SinceMicros   *int64 `protobuf:"zigzag64,3,opt,name=since_micros,json=sinceMicros,proto3,oneof" json:"since_micros,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1084,7 +1083,7 @@ type AttachResponse struct {
 	Dialogs []*DialogNotice `protobuf:"bytes,8,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
 	// The dialogs of any user may have changed without a notice.
 	AllDialogs bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
-	// Only in the first: the leader knows AttachRequest.signals, and the other fields that name this one.
+	// It is true in the first response.
 	RoutesSignals bool `protobuf:"varint,10,opt,name=routes_signals,json=routesSignals,proto3" json:"routes_signals,omitempty"`
 	// The gateway's own signals that have a session. Some are left out, as of signals.
 	Returned []*PassedSignal `protobuf:"bytes,11,rep,name=returned,proto3" json:"returned,omitempty"`
@@ -1093,7 +1092,7 @@ type AttachResponse struct {
 	Blocks []*UserBlocks `protobuf:"bytes,12,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	// Only with keeps_privacy. They take the place of receipts that show a private deletion.
 	PrivateReceipts []*PrivateReceipt `protobuf:"bytes,13,rep,name=private_receipts,json=privateReceipts,proto3" json:"private_receipts,omitempty"`
-	// Only in the first: the leader knows AttachRequest.restrict_streaming.
+	// It is true in the first response.
 	RestrictsStreaming bool `protobuf:"varint,14,opt,name=restricts_streaming,json=restrictsStreaming,proto3" json:"restricts_streaming,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache

@@ -350,7 +350,7 @@ type Reach int32
 
 const (
 	Reach_REACH_UNSPECIFIED Reach = 0
-	// The user is no participant, and no removal is on record. Removals are recorded from feature level 22.
+	// The user is no participant, and no removal is on record.
 	Reach_REACH_NEVER_TOOK_PART Reach = 1
 	Reach_REACH_REMOVED         Reach = 2
 	// The message is before the user's first_seq_id.
@@ -822,14 +822,14 @@ type AppendRequest struct {
 	// nothing more, whatever it says and whatever became of the recipient set: the first
 	// append has delivered.
 	// Without this field the message goes to the recipient set. A conversation follows its always_fan_out, with or
-	// without this field. Any other set that has not changed since feature level 21 gets only the appends that ask
-	// for it.
+	// without this field. A stored set that has not changed since the upgrade (see docs/operate/upgrade.md) gets only the
+	// appends that ask for it.
 	FanOut *FanOut `protobuf:"bytes,9,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
 	// Moves the read mark of the sender's cursor in this timeline to the message. The
 	// sender must be a valid reader then.
 	AdvanceSenderCursor bool `protobuf:"varint,10,opt,name=advance_sender_cursor,json=advanceSenderCursor,proto3" json:"advance_sender_cursor,omitempty"`
 	// The message disappears so long after its server time, or lasts if this is 0. If absent, the timeline's attribute
-	// "tidemark.timer" decides. A retry keeps the expiry of the first append. This field and the next two need feature level 20.
+	// "tidemark.timer" decides. A retry keeps the expiry of the first append.
 	TimerSeconds *uint32 `protobuf:"varint,11,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
 	// In place of timer_seconds, for a message that is sent again after a restore. If that time has passed, the append fails
 	// with REDACTED.
@@ -1023,7 +1023,8 @@ type AppendResponse struct {
 	SeqId      uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
 	Digest     []byte                 `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The message was there before: the other fields are those of the first time.
+	// The message was there before: the other fields are those of the first time. If the message has been trimmed since,
+	// only seq_id is known.
 	Duplicate bool `protobuf:"varint,4,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	// Opaque. A session read with it sees this append.
 	Position []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
@@ -1168,7 +1169,7 @@ type ReadRequest struct {
 	// zeros. The verb inspect then allows the call too, unless it names a reader.
 	WithoutContent bool `protobuf:"varint,12,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// Only the messages that have one of these tags, of which there may be 16; see docs/reference/tags.md. This field
-	// and the next four need feature level 19, and do not go with without_content.
+	// and the next four do not go with without_content.
 	Tags []string `protobuf:"bytes,13,rep,name=tags,proto3" json:"tags,omitempty"`
 	// Leaves out the messages that give a reaction or take one back. Not with tags.
 	WithoutReactions bool `protobuf:"varint,14,opt,name=without_reactions,json=withoutReactions,proto3" json:"without_reactions,omitempty"`
@@ -1179,7 +1180,7 @@ type ReadRequest struct {
 	// Asks for previous_digests, by which each message of a page with gaps can be checked.
 	WithPreviousDigests bool `protobuf:"varint,17,opt,name=with_previous_digests,json=withPreviousDigests,proto3" json:"with_previous_digests,omitempty"`
 	// Leaves out the messages whose timers have run out, and the entries of their expiry. The root of a thread that still
-	// has replies stays. It goes with the other options for tags, and needs feature level 20.
+	// has replies stays. It goes with the other options for tags.
 	WithoutExpired bool `protobuf:"varint,18,opt,name=without_expired,json=withoutExpired,proto3" json:"without_expired,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -2587,8 +2588,7 @@ type SyncPosition struct {
 	// Up to 64 intervals in rising order, for a client that has what lies between them. Other messages are left out of
 	// the answer, but count for its limits: begin the first one right after after_seq_id.
 	Only []*SeqInterval `protobuf:"bytes,6,rep,name=only,proto3" json:"only,omitempty"`
-	// Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only. It needs feature
-	// level 20.
+	// Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only.
 	CatchUp       *CatchUp `protobuf:"bytes,7,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2953,7 +2953,7 @@ type AckRequest struct {
 	// Under the name of a participant's device, a rewind changes only the delivered mark.
 	Rewind bool `protobuf:"varint,3,opt,name=rewind,proto3" json:"rewind,omitempty"`
 	// An item that fails, as because its timeline was deleted, is in failed, and the others are
-	// done. Until all members run a version that knows this, the call still fails as a whole.
+	// done.
 	PartialSuccess bool `protobuf:"varint,4,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -3029,7 +3029,7 @@ type AckItem struct {
 	// most one more than the last SeqId. It moves no other mark.
 	FloorSeqId *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
 	// In place of read_seq_id, or above it: raises the read mark, but leaves the replies in collapsed threads unread. Not
-	// with rewind. It needs feature level 20.
+	// with rewind.
 	MainReadSeqId uint64 `protobuf:"varint,5,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4688,7 +4688,7 @@ func (x *AppendOutcome) GetError() *Error {
 // after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
 type History struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A UUID; empty for a cluster that was formed by an old version and has no name yet.
+	// A UUID. It is empty until the cluster has a name.
 	ClusterId string `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
 	// Counts, from 1, how often the cluster was made of what was left of it.
 	Epoch         uint32 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
@@ -5781,8 +5781,7 @@ type Change struct {
 	Imported bool `protobuf:"varint,8,opt,name=imported,proto3" json:"imported,omitempty"`
 	// Only with participant and dialog: the cluster clock at the change.
 	ChangedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"`
-	// Only with participant: the principal that made the change. It is empty without authentication,
-	// and for a change before feature level 16.
+	// Only with participant: the principal that made the change. It is empty without authentication.
 	Actor string `protobuf:"bytes,11,opt,name=actor,proto3" json:"actor,omitempty"`
 	// Only with with_inboxes: where the message or revision entry was delivered, as far as the caller
 	// may read those inboxes. An entry may have been trimmed since: gone is never set.
@@ -6180,7 +6179,7 @@ type ListCursorsRequest struct {
 	WithPreviews bool   `protobuf:"varint,10,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
 	MaxBytes     uint32 `protobuf:"varint,11,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	// With timeline: if the conversation has more participants than this, the answer has receipt_counts in place of
-	// cursors. It needs feature level 20.
+	// cursors.
 	CountsAbove   *uint32 `protobuf:"varint,12,opt,name=counts_above,json=countsAbove,proto3,oneof" json:"counts_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7214,7 +7213,7 @@ type Join struct {
 	// A participant never loses history that it has.
 	FirstSeqId uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
 	// Sets the read mark of a new participant to the last message before the join, so its history is
-	// not unread. It needs feature level 16.
+	// not unread.
 	MarkRead      bool `protobuf:"varint,4,opt,name=mark_read,json=markRead,proto3" json:"mark_read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7297,14 +7296,13 @@ type SetParticipantsRequest struct {
 	// own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
 	Message *AppendRequest `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
 	// Every append goes to the recipient set, whether or not it asks for that. That is the default. It needs
-	// fan-out, and feature level 16.
+	// fan-out.
 	AlwaysFanOut *bool `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
-	// Lets participants with the role reader give reactions. This and the next need feature level 19.
+	// Lets participants with the role reader give reactions.
 	ReadersReact *bool `protobuf:"varint,9,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
 	// Refuses the tag @all from participants who are no moderators.
 	ModeratorsMentionAll *bool `protobuf:"varint,10,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3,oneof" json:"moderators_mention_all,omitempty"`
-	// Replies count and notify only for the followers of their thread, until those read the thread. This field and the
-	// following ones need feature level 20.
+	// Replies count and notify only for the followers of their thread, until those read the thread.
 	CollapsedThreads *bool `protobuf:"varint,11,opt,name=collapsed_threads,json=collapsedThreads,proto3,oneof" json:"collapsed_threads,omitempty"`
 	// The conversation has at most two participants, and one who blocks the other gets nothing more from it.
 	Direct *bool `protobuf:"varint,12,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
@@ -8597,8 +8595,7 @@ type ExplainResponse struct {
 	// The log entry that appended it; 0 if that is not known: the change feed, which says so,
 	// does not go back to it, or does not list it because it is an entry of an inbox.
 	LogIndex uint64 `protobuf:"varint,2,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
-	// The inboxes that it was delivered to. They are known of messages that were appended at
-	// feature level 8 or later.
+	// The inboxes that it was delivered to. It is 0 for a message that was stored without a record of them.
 	InboxCount uint64        `protobuf:"varint,3,opt,name=inbox_count,json=inboxCount,proto3" json:"inbox_count,omitempty"`
 	Inboxes    []*InboxEntry `protobuf:"bytes,4,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
 	// All cursors of the timeline, and those whose delivered and read marks are at the message
@@ -9264,7 +9261,6 @@ func (*ReviseRequest_Content) isReviseRequest_Change() {}
 func (*ReviseRequest_Redact) isReviseRequest_Change() {}
 
 // RevisedContent names what an edit changes, which must be something. The message keeps all else but its salt.
-// Below feature level 22, each edit replaces the whole content.
 type RevisedContent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// At most 255 bytes. An empty one clears the type.
@@ -9275,7 +9271,7 @@ type RevisedContent struct {
 	// An empty tidemark.tags removes the tags.
 	// In a conversation, the cluster adds tidemark.salt if that is missing and has room.
 	Attributes map[string]string `protobuf:"bytes,3,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Keys to remove, none of attributes, and at most 4 KiB together. It needs feature level 22.
+	// Keys to remove, none of attributes, and at most 4 KiB together.
 	RemoveAttributes []string `protobuf:"bytes,4,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
 	// The message keeps nothing of its content but its thread. Not with remove_attributes. The metadata
 	// "tidemark-edit: whole" says the same, and nodes of release 0.6 accept it.
@@ -9357,7 +9353,8 @@ type ReviseResponse struct {
 	SeqId      uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
 	Digest     []byte                 `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The same revision was made before; the fields above are those of the first time.
+	// The same revision was made before; the fields above are those of the first time. If its entry has been trimmed or
+	// compacted since, only seq_id is known.
 	Duplicate bool `protobuf:"varint,5,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	// How many inboxes got a reference to the entry; 0 for a duplicate.
 	Inboxes  uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
@@ -9461,7 +9458,7 @@ type TrimRequest struct {
 	// none. What is gone already is no error.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
 	// In place of first_seq_id: the newest so many messages stay, with the entries after the
-	// oldest of them. It needs feature level 9.
+	// oldest of them.
 	KeepMessages  *uint64 `protobuf:"varint,3,opt,name=keep_messages,json=keepMessages,proto3,oneof" json:"keep_messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9603,24 +9600,23 @@ type Policy struct {
 	// The newest so many never go.
 	KeepAtLeast uint64 `protobuf:"varint,7,opt,name=keep_at_least,json=keepAtLeast,proto3" json:"keep_at_least,omitempty"`
 	// Removes cursors whose reader acknowledged nothing for so long though there was a message for
-	// it, up to a day late, together with floor_seq_id. In whole milliseconds, as the next one. Both
-	// need feature level 9.
+	// it, up to a day late, together with floor_seq_id. In whole milliseconds, as the next one.
 	CursorMaxIdle *durationpb.Duration `protobuf:"bytes,8,opt,name=cursor_max_idle,json=cursorMaxIdle,proto3" json:"cursor_max_idle,omitempty"`
 	// Compacts superseded revision entries that are older. Who retries a revision later than
 	// that makes a new one, unless it gives expected_revision.
 	CompactRevisionsAfter *durationpb.Duration `protobuf:"bytes,9,opt,name=compact_revisions_after,json=compactRevisionsAfter,proto3" json:"compact_revisions_after,omitempty"`
-	// Moves entries that are older to the archive, from where reads get them. In whole milliseconds. Beyond it, a retry
-	// is recognised only if it has the client_time of its message. It needs feature level 14, and nodes with an archive.
+	// Moves entries that are older to the archive, from where reads get them. In whole milliseconds. It needs nodes with
+	// an archive.
 	ArchiveAfter *durationpb.Duration `protobuf:"bytes,10,opt,name=archive_after,json=archiveAfter,proto3" json:"archive_after,omitempty"`
 	// The newest so many messages stay out of the archive; 0 is 20. It needs archive_after.
 	KeepHot uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
-	// The policy applies only to the timeline whose id is the prefix. It needs feature level 22.
+	// The policy applies only to the timeline whose id is the prefix.
 	Exact bool `protobuf:"varint,12,opt,name=exact,proto3" json:"exact,omitempty"`
 	// The prefix may end inside a part of an id, as "room-" does. Without exact and partial, a policy keeps the kind of
 	// match of the one that it replaces.
 	Partial bool `protobuf:"varint,13,opt,name=partial,proto3" json:"partial,omitempty"`
 	// A message is trimmed once it is beyond any one limit. A new policy with several limits must set it. A stored
-	// policy without it trims only what is beyond all its limits. It needs feature level 22.
+	// policy without it trims only what is beyond all its limits.
 	FirstLimit    bool `protobuf:"varint,14,opt,name=first_limit,json=firstLimit,proto3" json:"first_limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9980,8 +9976,8 @@ type ImportRequest struct {
 	// In place of items, for a timeline of which all messages were trimmed: the last one, of
 	// which only seq_id, server_time and digest are given. What is appended next follows it.
 	Trimmed *Message `protobuf:"bytes,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
-	// In place of items: marks the history as read. It needs the verb ack-any in place of import, and feature
-	// level 20. The response has only a position. A call that fails may have marked it for some of the users.
+	// In place of items: marks the history as read. It needs the verb ack-any in place of import. The response has only a
+	// position. A call that fails may have marked it for some of the users.
 	Marks         *ImportedMarks `protobuf:"bytes,5,opt,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10721,14 +10717,14 @@ type Dialog struct {
 	Digest []byte `protobuf:"bytes,20,opt,name=digest,proto3" json:"digest,omitempty"`
 	// Absent unless muted is set.
 	NotificationLevel NotificationLevel `protobuf:"varint,21,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
-	// The conversation's timer, which is 0 if messages last. Only with with_previews, and from feature level 20 on.
+	// The conversation's timer, which is 0 if messages last. Only with with_previews.
 	TimerSeconds *uint32 `protobuf:"varint,22,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
 	// Present if the conversation has collapsed threads.
 	Threads *DialogThreads `protobuf:"bytes,23,opt,name=threads,proto3" json:"threads,omitempty"`
 	// As in Conversation.
 	Direct bool `protobuf:"varint,24,opt,name=direct,proto3" json:"direct,omitempty"`
 	// When the user's participation began. By this field and the next two, a device tells whether a change that it has yet
-	// to send or to repeat is outdated. They come only with with_previews, and from feature level 20 on.
+	// to send or to repeat is outdated. They come only with with_previews.
 	JoinedAt *timestamppb.Timestamp `protobuf:"bytes,25,opt,name=joined_at,json=joinedAt,proto3" json:"joined_at,omitempty"`
 	// Counts the updates that have changed the user's settings or followed threads. Messages and marks do not change it.
 	SettingsVersion uint64 `protobuf:"varint,26,opt,name=settings_version,json=settingsVersion,proto3" json:"settings_version,omitempty"`
@@ -11092,9 +11088,9 @@ type DialogUpdate struct {
 	// A dialog has at most 1,024 bytes of keys and values.
 	SetAttributes    map[string]string `protobuf:"bytes,9,rep,name=set_attributes,json=setAttributes,proto3" json:"set_attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	RemoveAttributes []string          `protobuf:"bytes,10,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
-	// Raises up to 16 read marks of tags, such as those of threads. It needs feature level 19.
+	// Raises up to 16 read marks of tags, such as those of threads.
 	ReadTags []*TagMark `protobuf:"bytes,11,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
-	// As in AckItem. This field and the following ones need feature level 20.
+	// As in AckItem.
 	MainReadSeqId uint64 `protobuf:"varint,12,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	// In place of muted. Each level but EVERYTHING mutes, and may have muted_until.
 	NotificationLevel NotificationLevel `protobuf:"varint,13,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
@@ -11674,8 +11670,7 @@ type SyncDialogsResponse struct {
 	Position     []byte        `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
 	AppliedIndex uint64        `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	History      *History      `protobuf:"bytes,9,opt,name=history,proto3" json:"history,omitempty"`
-	// As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it, and only from feature
-	// level 20 on.
+	// As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it.
 	BlocksVersion *uint64 `protobuf:"varint,10,opt,name=blocks_version,json=blocksVersion,proto3,oneof" json:"blocks_version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11852,8 +11847,7 @@ type UnreadQuery struct {
 	WithoutTotals bool `protobuf:"varint,3,opt,name=without_totals,json=withoutTotals,proto3" json:"without_totals,omitempty"`
 	// Asks for Progress.stored_seq_id, which costs a scan of the user's devices in each timeline.
 	WithStored bool `protobuf:"varint,4,opt,name=with_stored,json=withStored,proto3" json:"with_stored,omitempty"`
-	// Also asks what these messages are to the user. They count towards the limit of timelines. Send this only after an
-	// answer with knows_messages.
+	// Also asks what these messages are to the user. They count towards the limit of timelines.
 	Messages      []*MessagePlace `protobuf:"bytes,5,rep,name=messages,proto3" json:"messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11931,7 +11925,7 @@ type GetUnreadResponse struct {
 	Position     []byte        `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	AppliedIndex uint64        `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	History      *History      `protobuf:"bytes,4,opt,name=history,proto3" json:"history,omitempty"`
-	// The cluster knows UnreadQuery.messages.
+	// It is always true.
 	KnowsMessages bool `protobuf:"varint,5,opt,name=knows_messages,json=knowsMessages,proto3" json:"knows_messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

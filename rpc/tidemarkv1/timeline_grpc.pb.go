@@ -108,16 +108,16 @@ type TimelineServiceClient interface {
 	// Revise edits or redacts a message. History shows the newest revision at the old SeqId,
 	// and a revision entry at the end of the timeline, and of the inboxes that are its
 	// recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
-	// revision). It needs feature level 8.
+	// revision).
 	Revise(ctx context.Context, in *ReviseRequest, opts ...grpc.CallOption) (*ReviseResponse, error)
 	// Changes delivers what was changed in all timelines, in the order of the log, each change
 	// once, from a position on and as it comes. Any node serves it from its own state, as far
 	// as it has applied; positions are the same on all nodes, so to go on after a failure, ask
 	// any node from the position of the last change that was dealt with. The client ends the
-	// stream; a node that stops ends it with STOPPING. It needs feature level 7.
+	// stream; a node that stops ends it with STOPPING.
 	Changes(ctx context.Context, in *ChangesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ChangesResponse], error)
 	// DeleteCursors has a reader leave timelines: policies and counts wait for it no longer. It
-	// can be repeated at will. It needs feature level 9.
+	// can be repeated at will.
 	DeleteCursors(ctx context.Context, in *DeleteCursorsRequest, opts ...grpc.CallOption) (*DeleteCursorsResponse, error)
 	// ListCursors lists the cursors of a timeline or of a reader.
 	ListCursors(ctx context.Context, in *ListCursorsRequest, opts ...grpc.CallOption) (*ListCursorsResponse, error)
@@ -126,14 +126,14 @@ type TimelineServiceClient interface {
 	// ListRecipients lists them, in byte order.
 	ListRecipients(ctx context.Context, in *ListRecipientsRequest, opts ...grpc.CallOption) (*ListRecipientsResponse, error)
 	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-	// docs/reference/participants.md. It can be repeated. It needs feature level 13.
+	// docs/reference/participants.md. It can be repeated.
 	SetParticipants(ctx context.Context, in *SetParticipantsRequest, opts ...grpc.CallOption) (*SetParticipantsResponse, error)
 	// ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
 	// gets only its own record.
 	ListParticipants(ctx context.Context, in *ListParticipantsRequest, opts ...grpc.CallOption) (*ListParticipantsResponse, error)
 	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
-	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
-	// feature level 16, and has reconciled its older data.
+	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE while the cluster builds the dialogs of
+	// restored or upgraded data.
 	UpdateDialogs(ctx context.Context, in *UpdateDialogsRequest, opts ...grpc.CallOption) (*UpdateDialogsResponse, error)
 	// ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
 	ListDialogs(ctx context.Context, in *ListDialogsRequest, opts ...grpc.CallOption) (*ListDialogsResponse, error)
@@ -142,10 +142,10 @@ type TimelineServiceClient interface {
 	// GetUnread returns the unread totals of up to 1,000 users.
 	GetUnread(ctx context.Context, in *GetUnreadRequest, opts ...grpc.CallOption) (*GetUnreadResponse, error)
 	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-	// docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+	// docs/reference/tags.md. It needs what a Read needs. It never waits for the archive.
 	CountTags(ctx context.Context, in *CountTagsRequest, opts ...grpc.CallOption) (*CountTagsResponse, error)
 	// ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
-	// conversations with collapsed threads; see docs/reference/tags.md. This call and the next two need feature level 20.
+	// conversations with collapsed threads; see docs/reference/tags.md.
 	ListThreads(ctx context.Context, in *ListThreadsRequest, opts ...grpc.CallOption) (*ListThreadsResponse, error)
 	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
 	UpdateBlocks(ctx context.Context, in *UpdateBlocksRequest, opts ...grpc.CallOption) (*UpdateBlocksResponse, error)
@@ -157,7 +157,7 @@ type TimelineServiceClient interface {
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
 	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-	// need the verb erase-user on the user, and feature level 18. EraseUser first revokes the credentials that the user has
+	// need the verb erase-user on the user. EraseUser first revokes the credentials that the user has
 	// now.
 	EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
@@ -623,16 +623,16 @@ type TimelineServiceServer interface {
 	// Revise edits or redacts a message. History shows the newest revision at the old SeqId,
 	// and a revision entry at the end of the timeline, and of the inboxes that are its
 	// recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
-	// revision). It needs feature level 8.
+	// revision).
 	Revise(context.Context, *ReviseRequest) (*ReviseResponse, error)
 	// Changes delivers what was changed in all timelines, in the order of the log, each change
 	// once, from a position on and as it comes. Any node serves it from its own state, as far
 	// as it has applied; positions are the same on all nodes, so to go on after a failure, ask
 	// any node from the position of the last change that was dealt with. The client ends the
-	// stream; a node that stops ends it with STOPPING. It needs feature level 7.
+	// stream; a node that stops ends it with STOPPING.
 	Changes(*ChangesRequest, grpc.ServerStreamingServer[ChangesResponse]) error
 	// DeleteCursors has a reader leave timelines: policies and counts wait for it no longer. It
-	// can be repeated at will. It needs feature level 9.
+	// can be repeated at will.
 	DeleteCursors(context.Context, *DeleteCursorsRequest) (*DeleteCursorsResponse, error)
 	// ListCursors lists the cursors of a timeline or of a reader.
 	ListCursors(context.Context, *ListCursorsRequest) (*ListCursorsResponse, error)
@@ -641,14 +641,14 @@ type TimelineServiceServer interface {
 	// ListRecipients lists them, in byte order.
 	ListRecipients(context.Context, *ListRecipientsRequest) (*ListRecipientsResponse, error)
 	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-	// docs/reference/participants.md. It can be repeated. It needs feature level 13.
+	// docs/reference/participants.md. It can be repeated.
 	SetParticipants(context.Context, *SetParticipantsRequest) (*SetParticipantsResponse, error)
 	// ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
 	// gets only its own record.
 	ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error)
 	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
-	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
-	// feature level 16, and has reconciled its older data.
+	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE while the cluster builds the dialogs of
+	// restored or upgraded data.
 	UpdateDialogs(context.Context, *UpdateDialogsRequest) (*UpdateDialogsResponse, error)
 	// ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
 	ListDialogs(context.Context, *ListDialogsRequest) (*ListDialogsResponse, error)
@@ -657,10 +657,10 @@ type TimelineServiceServer interface {
 	// GetUnread returns the unread totals of up to 1,000 users.
 	GetUnread(context.Context, *GetUnreadRequest) (*GetUnreadResponse, error)
 	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-	// docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+	// docs/reference/tags.md. It needs what a Read needs. It never waits for the archive.
 	CountTags(context.Context, *CountTagsRequest) (*CountTagsResponse, error)
 	// ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
-	// conversations with collapsed threads; see docs/reference/tags.md. This call and the next two need feature level 20.
+	// conversations with collapsed threads; see docs/reference/tags.md.
 	ListThreads(context.Context, *ListThreadsRequest) (*ListThreadsResponse, error)
 	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
 	UpdateBlocks(context.Context, *UpdateBlocksRequest) (*UpdateBlocksResponse, error)
@@ -672,7 +672,7 @@ type TimelineServiceServer interface {
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
 	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
 	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-	// need the verb erase-user on the user, and feature level 18. EraseUser first revokes the credentials that the user has
+	// need the verb erase-user on the user. EraseUser first revokes the credentials that the user has
 	// now.
 	EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.

@@ -19,8 +19,8 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"tidemark"
+	"tidemark/internal/api/requests"
 	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -162,7 +162,7 @@ func testCookieSignsOnlyReadsIn(t *testing.T) {
 func TestRequestsOfTooManyParts(t *testing.T) { bubble.Run(t, testRequestsOfTooManyParts) }
 func testRequestsOfTooManyParts(t *testing.T) {
 	node := rpctest.Start(t, 1, rpctest.Options{}).Leader()
-	s, many := open(t, node, Options{}), rpc.MaxRequestParts+1
+	s, many := open(t, node, Options{}), requests.MaxRequestParts+1
 	for contentType, body := range map[string]string{
 		asJSON: `{"items": [` + strings.Repeat("{},", many) + "{}]}",
 

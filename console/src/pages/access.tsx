@@ -7,13 +7,12 @@ import { call, type Sparse } from "../client.js";
 import { command, durationOf, durationText } from "../format.js";
 import { useLoad } from "../load.js";
 import { secret, sha256 } from "../oidc.js";
-import { explainingAge } from "../participation.js";
 import type { Params } from "../route.js";
 import { pageSize, Section, Show, Table, Time, usePages } from "../ui.js";
 import { grantColumns, Why } from "./why.js";
 
 async function change(request: Sparse<ChangeAccessRequest>, signal: AbortSignal): Promise<string> {
-  const { unconfirmed_members: late } = await call("AccessService/ChangeAccess", request, signal).catch(explainingAge);
+  const { unconfirmed_members: late } = await call("AccessService/ChangeAccess", request, signal);
   return late.length ? `It is in force, but not yet on ${late.join(", ")}.` : "It is in force on all members.";
 }
 
@@ -39,8 +38,8 @@ const verbsOf = (v: Params) => (v.verbs ?? "").split(/[\s,]+/).filter(Boolean);
 const onlyParticipants = "only for participants";
 const asNamedUser = "as the named user";
 
-/** It is undefined instead of false, because an older node refuses a request that has the field at all. */
-const forParticipants = (v: Params) => v.holds === onlyParticipants || undefined;
+const forParticipants = (v: Params) => v.holds === onlyParticipants;
+/** It is undefined instead of false, because a node at feature level 21 refuses a request that has the field at all. */
 const asUser = (v: Params) => v.holds === asNamedUser || undefined;
 
 const allow = (

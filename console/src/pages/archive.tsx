@@ -24,7 +24,6 @@ async function ask(left: AbortSignal): Promise<Answers> {
   const answers = all.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
   const failures = all.flatMap((one) => (one.status === "rejected" ? [one.reason as Failure] : []));
   const status = answers.find(({ node }) => node?.leader) ?? answers[0];
-  if (!status && failures[0]!.status === 501) throw new Failure("the nodes are too old for an archive", 501);
   if (!status) throw failures[0];
   const errors = all.flatMap((one, i) => one.status === "fulfilled" ? []
     : [`The node at ${addressOf(settings.nodes[i]!)} is missing here: ${(one.reason as Failure).message}.`]);

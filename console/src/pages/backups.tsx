@@ -17,7 +17,7 @@ tidemark backup verify full.tmb increment.tmb`;
 
 export const restorePointMetric = "rpc_backup_restore_point_timestamp_seconds";
 
-/** Returns what a record says about a backup. Only one that is done has more than the kind, and not in old versions. */
+/** Returns what a record says about a backup. Only one that is done has more than the kind. */
 function factsOf(m: Message) {
   const [, kind, index, size, complete, ifStored] =
     /^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)( if stored)?|may be stale))?$/s.exec(detailOf(m))!;

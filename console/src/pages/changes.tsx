@@ -4,7 +4,7 @@ import { post, type Sparse } from "../client.js";
 import { Content, Reveal } from "../content.js";
 import { count } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
-import { isTooOld, roleName, tooOld } from "../participation.js";
+import { roleName } from "../participation.js";
 import { go, type Params } from "../route.js";
 import {
   Form, MessageLink, Note, pageSize, Section, Show, Table, Time, TimelineLink, Toggle, usePages,
@@ -26,36 +26,26 @@ interface Feed {
   position: string;
   /** The feed has more than was asked for. */
   more: boolean;
-  /** The node knows no participants. */
-  old: boolean;
 }
 
 type Asked = Sparse<ChangesRequest>;
 
-/** Asks for the changes of participants too, unless a node has refused that. */
-async function ask(asked: Asked, old: boolean, signal: AbortSignal): Promise<ChangesResponse & { old: boolean }> {
-  try {
-    const request = { ...asked, with_participants: !old || undefined };
-    return { ...(await post<ChangesResponse>("/v1/changes", request, signal)), old };
-  } catch (error) {
-    if (old || !isTooOld(error)) throw error;
-    return ask(asked, true, signal);
-  }
-}
+const ask = (asked: Asked, signal: AbortSignal) =>
+  post<ChangesResponse>("/v1/changes", { ...asked, with_participants: true }, signal);
 
 /** Keeps the newest changes. It skips ahead if the feed is faster than the page, so a busy cluster costs no more. */
 async function follow(asked: Asked, signal: AbortSignal, last?: Feed): Promise<Feed> {
   const start = last && !last.more ? { position: last.position } : { now: true };
-  const page = await ask({ ...asked, ...start }, !!last?.old, signal);
+  const page = await ask({ ...asked, ...start }, signal);
   const changes = [...page.changes.toReversed(), ...(last?.changes ?? [])].slice(0, pageSize);
-  return { changes, position: page.position, more: "position" in start && !page.caught_up, old: page.old };
+  return { changes, position: page.position, more: "position" in start && !page.caught_up };
 }
 
 async function browse(asked: Asked, position: string, signal: AbortSignal): Promise<Feed> {
-  const page = await ask({ ...asked, position: position || undefined }, false, signal);
+  const page = await ask({ ...asked, position: position || undefined }, signal);
   const [changes, cut] = [page.changes.slice(0, pageSize), page.changes.length > pageSize];
   const end = cut ? changes.at(-1)!.position : page.position;
-  return { changes, position: end, more: cut || !page.caught_up, old: page.old };
+  return { changes, position: end, more: cut || !page.caught_up };
 }
 
 export function Changes({ params: { prefix } }: { params: Params }) {
@@ -75,9 +65,8 @@ export function Changes({ params: { prefix } }: { params: Params }) {
       <Form fields={{ prefix: { label: "Prefix" } }} values={{ prefix }} button="List" send={(v) => go("changes", v)} />
       <Section title={live ? "From now on, newest first" : "From the oldest that is kept"} tools={tools}>
         <Show of={feed}>
-          {({ changes, more, old }) => (
+          {({ changes, more }) => (
             <>
-              {old && <Note>{tooOld}.</Note>}
               {live && more && <Note tone="warn">Changes come faster than this page takes them. It skips some.</Note>}
               <Table name="Changes" rows={changes} id={(c) => c.position} empty="No change yet." columns={{
                 Timeline: (c) => <TimelineLink id={c.timeline} />,

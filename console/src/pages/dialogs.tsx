@@ -7,9 +7,9 @@ import { command, count, plural } from "../format.js";
 import { useLoad } from "../load.js";
 import { Badge, Facts, Note, pageSize, Section, Show, Table, Time, TimelineLink, Toggle, usePages } from "../ui.js";
 
-/** A handler for `catch`. It returns null if the node or the cluster has no dialogs yet. */
-function unlessTooOld(error: unknown): null {
-  if (error instanceof Failure && (error.status === 501 || error.reason === "UPGRADE_INCOMPLETE")) return null;
+/** A handler for `catch`. It returns null while the cluster builds the dialogs of restored or upgraded data. */
+function whileBuilding(error: unknown): null {
+  if (error instanceof Failure && error.reason === "UPGRADE_INCOMPLETE") return null;
   throw error;
 }
 
@@ -37,11 +37,11 @@ export function Dialogs({ user }: { user: string }) {
   const [hidden, setHidden] = useState(false);
   const { token, buttons } = usePages(user, hidden);
   const request = { user, with_hidden: hidden, page_size: pageSize, page_token: token };
-  const page = useLoad((signal) => call("TimelineService/ListDialogs", request, signal).catch(unlessTooOld), [request]);
+  const page = useLoad((signal) => call("TimelineService/ListDialogs", request, signal).catch(whileBuilding), [request]);
   return (
     <Section title={`Dialogs of ${user}`} tools={<Toggle on={hidden} set={setHidden}>Hidden ones too</Toggle>}>
       <Show of={page}>
-        {(listed) => !listed ? <Note>Dialogs need feature level 16, and the upgrade to it is not complete.</Note> : (
+        {(listed) => !listed ? <Note>The cluster is still building its dialogs. Ask again later.</Note> : (
           <>
             {listed.totals && <Totals of={listed.totals} />}
             <Table name="Dialogs" rows={listed.dialogs} id={(d) => d.timeline} empty="None that you may see." columns={{

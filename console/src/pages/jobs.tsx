@@ -37,7 +37,7 @@ function Erasures() {
 /** Jobs shows what the leader does by itself. */
 export function Jobs({ of: status }: { of: StatusResponse }) {
   const audits = useVerb("audit");
-  const jobs = status.jobs ?? []; // an older node has none
+  const { jobs } = status;
   const ago = (time: string) =>
     `${duration(Math.max(1, Math.round((Date.parse(status.cluster_time ?? "") - Date.parse(time)) / 1000)))} ago`;
   return (

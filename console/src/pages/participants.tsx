@@ -5,27 +5,21 @@ import type { Conversation, ListParticipantsResponse, Participant, SetParticipan
 import { call, ignoring, type Sparse } from "../client.js";
 import { command, count, plural } from "../format.js";
 import { useLoad } from "../load.js";
-import { explainingAge, isTooOld, roleName, roleNames, roleOf, tooOld } from "../participation.js";
+import { roleName, roleNames, roleOf } from "../participation.js";
 import { go, href, type Params } from "../route.js";
-import { Facts, Form, Note, pageSize, Section, Show, Table, Time, TimelineLink, usePages, type Fields } from "../ui.js";
+import { Facts, Form, pageSize, Section, Show, Table, Time, TimelineLink, usePages, type Fields } from "../ui.js";
 import { Dialogs } from "./dialogs.js";
 
 export const UserLink = ({ user }: { user: string }) => <a href={href("conversations", { user })}>{user}</a>;
 
-/** Page is null if the node is too old. */
-type Page = Pick<ListParticipantsResponse, "participants" | "conversation" | "next_page_token"> | null;
+type Page = Pick<ListParticipantsResponse, "participants" | "conversation" | "next_page_token">;
 
 function useParticipants(by: { timeline: string } | { user: string }) {
   const { token, buttons } = usePages(by);
   const page = useLoad<Page>(async (signal) => {
-    try {
-      const request = { ...by, page_size: pageSize, page_token: token };
-      const listed = await call("TimelineService/ListParticipants", request, signal).catch(ignoring(404));
-      return listed ?? { participants: [], next_page_token: "" };
-    } catch (error) {
-      if (isTooOld(error)) return null;
-      throw error;
-    }
+    const request = { ...by, page_size: pageSize, page_token: token };
+    const listed = await call("TimelineService/ListParticipants", request, signal).catch(ignoring(404));
+    return listed ?? { participants: [], next_page_token: "" };
   }, [by, token]);
   return { page, buttons: buttons(page.data?.next_page_token) };
 }
@@ -37,7 +31,7 @@ const columns = {
 };
 
 async function change(request: Sparse<SetParticipantsRequest>, signal: AbortSignal): Promise<string> {
-  const { conversation } = await call("TimelineService/SetParticipants", request, signal).catch(explainingAge);
+  const { conversation } = await call("TimelineService/SetParticipants", request, signal);
   if (!conversation) return "It is done.";
   return `It is done. ${request.timeline} has ${plural(conversation.count, "participant")}.`;
 }
@@ -57,7 +51,7 @@ function joining(timeline: string, fields: Fields, history: string, values: Para
       earlier === "read" && "--mark-read"),
     run(signal: AbortSignal, { user = values.user, role, sees, earlier }: Params) {
       const first_seq_id = sees === wholeHistory ? "1" : "0";
-      const mark_read = earlier === "read" || undefined; // an older node refuses the field
+      const mark_read = earlier === "read";
       return change({ timeline, add: [{ user, role: roleOf(role!), first_seq_id, mark_read }] }, signal);
     },
   };
@@ -110,7 +104,7 @@ export function Participants({ timeline }: { timeline: string }) {
   return (
     <Section title="Participants" tools={manages && <Add timeline={timeline} />}>
       <Show of={page}>
-        {(listed) => !listed ? <Note>{tooOld}.</Note> : (
+        {(listed) => (
           <>
             {listed.conversation && listed.conversation.version !== "0" && <Settings of={listed.conversation} />}
             <Table name="Participants" rows={listed.participants} id={(p) => p.user} empty="Nobody." columns={{
@@ -129,7 +123,7 @@ function ConversationsOf({ user }: { user: string }) {
   return (
     <Section title={`Conversations of ${user}`}>
       <Show of={page}>
-        {(listed) => !listed ? <Note>{tooOld}.</Note> : (
+        {(listed) => (
           <Table name="Conversations" rows={listed.participants} empty="None that you may see." columns={{
             Timeline: (p) => <TimelineLink id={p.timeline} />, ...columns,
           }} />

@@ -18,7 +18,7 @@ import (
 const (
 	// maxRequestBytes is the largest request on a stream. A larger one would hold up the calls behind it.
 	maxRequestBytes = 64 << 10
-	// reopenPause follows the end of a stream, and refusedPause a node that does not know or allow such streams.
+	// reopenPause follows the end of a stream, and refusedPause a node that does not offer or allow such streams.
 	reopenPause  = time.Second
 	refusedPause = 30 * time.Second
 )
@@ -99,7 +99,7 @@ func (c *Client) prepare(ctx context.Context, conn *grpc.ClientConn, method stri
 	}
 	headers, _ := metadata.FromOutgoingContext(ctx)
 	s := c.streamOf(conn)
-	if s == nil || !s.extended && (len(headers) > 0 || method == ReadsMethod) {
+	if s == nil {
 		return nil, nil
 	}
 	pending := newCall(token, method, message)
@@ -141,12 +141,10 @@ func (c *Client) run(conn *grpc.ClientConn) error {
 	if err != nil {
 		return err
 	}
-	first, err := upstream.Recv()
-	if err != nil {
+	if _, err := upstream.Recv(); err != nil {
 		return err
 	}
 	s := newStream(upstream)
-	s.extended = first.GetExtended()
 	c.running.Go(func() { s.send(ctx) })
 	c.set(conn, s)
 	return s.receive()

@@ -2,7 +2,7 @@
 // own costs both sides several times what most requests do: headers with the token, a stream, and system calls.
 //
 // [Client] is the gateway's end. It is an interceptor below the SDK, which still chooses nodes and retries. [Serve] is
-// the node's end. The stream is only a shortcut: without one, as with an older node, calls go the usual way.
+// the node's end. The stream is only a shortcut: without one, calls go the usual way.
 //
 // The node proposes the appends and acknowledgements of a frame as one group, and answers them in one frame.
 // [Client.Start] sends them without a goroutine for each. [ReadsMethod] makes one call of several reads of one user.

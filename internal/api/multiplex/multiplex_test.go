@@ -10,12 +10,10 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 
 	"tidemark"
 	"tidemark/internal/api/forwarding"
 	"tidemark/internal/api/multiplex/multiplexpb"
-	"tidemark/internal/api/wire"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -122,17 +120,3 @@ func TestWhenFramesLeave(t *testing.T) {
 type anyRoute struct{ forwarding.Route }
 
 func (anyRoute) Conn() *grpc.ClientConn { return nil }
-
-// Such a node would ignore the field, and apply the write in any history.
-func TestNoHistoryGoesOnTheStreamOfAnOlderNode(t *testing.T) {
-	type tokenKey struct{}
-	c := NewClient(tokenKey{})
-	defer c.Close()
-	c.set(nil, newStream(nil))
-	ctx := context.WithValue(t.Context(), tokenKey{}, "token")
-	plain, _ := c.prepare(ctx, nil, "Append", &pb.AppendRequest{})
-	bound, _ := c.prepare(metadata.AppendToOutgoingContext(ctx, wire.HistoryKey, "h"), nil, "Append", &pb.AppendRequest{})
-	if plain == nil || bound != nil || c.Start(anyRoute{}, Write{Request: &pb.AppendRequest{}, IfHistoryOf: []byte("h")}) {
-		t.Error("the stream takes a write with a history, or none without")
-	}
-}

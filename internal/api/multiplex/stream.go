@@ -17,8 +17,6 @@ import (
 type stream struct {
 	upstream multiplexpb.MultiplexService_MultiplexClient
 	wake     chan struct{}
-	// extended is that of multiplexpb.MultiplexResponse.
-	extended bool
 	// sessions belongs to the sender.
 	sessions sessionNumbers
 

@@ -34,7 +34,7 @@ type Write struct {
 // own, and Done is not called.
 func (c *Client) Start(route forwarding.Route, w Write) bool {
 	s := c.streamOf(route.Conn())
-	if s == nil || w.IfHistoryOf != nil && !s.extended {
+	if s == nil {
 		return false
 	}
 	pending := newCall(w.Token, w.Method, w.Request)
@@ -42,7 +42,7 @@ func (c *Client) Start(route forwarding.Route, w Write) bool {
 		return false
 	}
 	pending.IfHistoryOf = w.IfHistoryOf
-	pending.Lean = w.Lean && s.extended
+	pending.Lean = w.Lean
 	pending.TimeoutMicros = uint64(route.Timeout().Microseconds())
 	pending.route = route
 	pending.done = w.Done

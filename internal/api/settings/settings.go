@@ -1,9 +1,10 @@
-// Package settings lists the settings of a conversation. The state machine, the service, the gateway and the import go
-// through this list instead of naming each setting, so a new setting takes one row here.
+// Package settings lists the settings of a conversation. The state machine and the import go through this list
+// instead of naming each setting, so a new setting takes one row here.
 package settings
 
 import (
 	"iter"
+	"slices"
 
 	"tidemark"
 )
@@ -13,20 +14,10 @@ type (
 	conversation = tidemark.Conversation
 )
 
-// The feature levels that brought settings. They repeat those of package fsm, which gateways must not import.
-const (
-	LevelParticipants uint32 = 13
-	LevelDialogs      uint32 = 16
-	LevelTags         uint32 = 19
-	LevelTerms        uint32 = 20
-)
-
 // Setting is one field of a tidemark.Conversation that a tidemark.ParticipantChange can replace.
 type Setting struct {
 	// Field is its name in the API, and Title its name in a sentence.
 	Field, Title string
-	// Level is the feature level that a change needs if it names the setting.
-	Level uint32
 	// Delivers says that the setting decides which inboxes later appends reach.
 	Delivers bool
 	value
@@ -34,47 +25,47 @@ type Setting struct {
 
 // All has each setting once. Messenger is none: it stands for several.
 var All = []Setting{
-	{"fan_out", "fan-out", LevelParticipants, true, field[bool]{
+	{"fan_out", "fan-out", true, field[bool]{
 		func(c *change) **bool { return &c.FanOut },
 		func(c *conversation, on bool) { c.WithoutFanOut = !on },
 	}},
-	{"private_read_marks", "private read marks", LevelParticipants, false, field[bool]{
+	{"private_read_marks", "private read marks", false, field[bool]{
 		func(c *change) **bool { return &c.PrivateReadMarks },
 		func(c *conversation, on bool) { c.PrivateReadMarks = on },
 	}},
-	{"always_fan_out", "fan-out of every append", LevelDialogs, true, field[bool]{
+	{"always_fan_out", "fan-out of every append", true, field[bool]{
 		func(c *change) **bool { return &c.AlwaysFanOut },
 		func(c *conversation, on bool) { c.AlwaysFanOut = on },
 	}},
-	{"readers_react", "reactions of readers", LevelTags, false, field[bool]{
+	{"readers_react", "reactions of readers", false, field[bool]{
 		func(c *change) **bool { return &c.ReadersReact },
 		func(c *conversation, on bool) { c.ReadersReact = on },
 	}},
-	{"moderators_mention_all", "@all", LevelTags, false, field[bool]{
+	{"moderators_mention_all", "@all", false, field[bool]{
 		func(c *change) **bool { return &c.ModeratorsMentionAll },
 		func(c *conversation, on bool) { c.ModeratorsMentionAll = on },
 	}},
-	{"collapsed_threads", "collapsed threads", LevelTerms, false, field[bool]{
+	{"collapsed_threads", "collapsed threads", false, field[bool]{
 		func(c *change) **bool { return &c.CollapsedThreads },
 		func(c *conversation, on bool) { c.CollapsedThreads = on },
 	}},
-	{"direct", "direct", LevelTerms, false, field[bool]{
+	{"direct", "direct", false, field[bool]{
 		func(c *change) **bool { return &c.Direct },
 		func(c *conversation, on bool) { c.Direct = on },
 	}},
-	{"private_deletions", "private deletions", LevelTerms, false, field[bool]{
+	{"private_deletions", "private deletions", false, field[bool]{
 		func(c *change) **bool { return &c.PrivateDeletions },
 		func(c *conversation, on bool) { c.PrivateDeletions = on },
 	}},
-	{"quiet_reactions", "quiet reactions", LevelTerms, true, field[bool]{
+	{"quiet_reactions", "quiet reactions", true, field[bool]{
 		func(c *change) **bool { return &c.QuietReactions },
 		func(c *conversation, on bool) { c.QuietReactions = on },
 	}},
-	{"reaction_limits", "limits of reactions", LevelTerms, false, field[tidemark.ReactionLimits]{
+	{"reaction_limits", "limits of reactions", false, field[tidemark.ReactionLimits]{
 		func(c *change) **tidemark.ReactionLimits { return &c.ReactionLimits },
 		func(c *conversation, limits tidemark.ReactionLimits) { c.ReactionLimits = limits },
 	}},
-	{"channel_above", "channel_above", LevelTerms, true, field[uint64]{
+	{"channel_above", "channel_above", true, field[uint64]{
 		func(c *change) **uint64 { return &c.ChannelAbove },
 		func(c *conversation, count uint64) { c.ChannelAbove = count },
 	}},
@@ -91,12 +82,9 @@ func Named(c *tidemark.ParticipantChange) iter.Seq[Setting] {
 	}
 }
 
-// Level returns the feature level that the settings of a change need, or 0 if it names none.
-func Level(c *tidemark.ParticipantChange) (level uint32) {
-	for s := range Named(c) {
-		level = max(level, s.Level)
-	}
-	return level
+// AnyNamed reports whether a change names a setting.
+func AnyNamed(c *tidemark.ParticipantChange) bool {
+	return slices.ContainsFunc(All, func(s Setting) bool { return s.isIn(c) })
 }
 
 // Deliver reports whether a change names a setting that Delivers.

@@ -1,7 +1,7 @@
 package wire
 
-// BackupGraceKey is the metadata of a request for a backup whose header may have the archive's grace. It is no field of
-// the request, because an older node refuses a field that it does not know.
+// BackupGraceKey is the metadata of a request for a backup. Without it, a node at feature level 21 leaves the archive's
+// grace out of the header.
 const BackupGraceKey = "tidemark-backup-grace"
 
 // BackupReportKey is the metadata of a request for a backup whose caller reports when it has stored it.

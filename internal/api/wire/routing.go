@@ -6,7 +6,6 @@ const (
 	// MemberKey is the metadata of a request that only one member may answer, with that member's id.
 	MemberKey = "tidemark-member-bin"
 	// AnsweredByKey is the metadata of the reply to such a request, with the id of the member that has answered.
-	// A node of an older version ignores MemberKey and does not send this.
 	AnsweredByKey = "tidemark-answered-by-bin"
 	// MovesItself is a word in the user agent of a client that leaves an unready node by itself. A node does not
 	// send such a client away.

@@ -61,7 +61,7 @@ type Entry struct {
 	// with it in one file is another message, and gets a suffix.
 	MadeID bool
 	// Words is set for a messenger's export. It is WordsOf the main text, without cards and with ids in its mentions.
-	// That text outlasts a change of names, and earlier releases have stored it as the body.
+	// That text outlasts a change of names, and a stored message may have it as its body.
 	Words string
 	// Parent is what Stage.Added returned after the message that ReplyTo names, if that one may get a suffix.
 	Parent uint64

@@ -64,7 +64,7 @@ func (s *Stream) announceHistory(ctx context.Context, feed uint64) error {
 			return err
 		}
 	}
-	// An older server has stored no feed with the zero position. That feed is this one, unless the cluster has a past.
+	// A stored zero position may name no feed. Its feed is this one, unless the cluster has a past.
 	if s.feed != 0 || status.GetParent() != nil || status.GetEpoch() > 1 {
 		if err := s.sendGap(ctx, gap, to, feed); err != nil {
 			return err

@@ -44,11 +44,11 @@ type Notifications interface {
 }
 
 // Connect completes a link that has Options, Logger and Metrics.
-func (s *Link) Connect(notifications Notifications, option client.Option) (err error) {
+func (s *Link) Connect(notifications Notifications) (err error) {
 	o := s.Options
 	own := []client.Option{
 		client.WithLogger(o.Logger), client.WithObserver(s.observe), client.WithWithheld(),
-		client.WithDialOptions(grpc.WithStaticStreamWindowSize(readAhead)), option,
+		client.WithDialOptions(grpc.WithStaticStreamWindowSize(readAhead)),
 	}
 	if s.Cluster, err = o.Credentials.Client(o.Endpoints, append(own, o.ClientOptions...)...); err != nil {
 		return err

@@ -35,7 +35,7 @@ func inherit(former *hook.State, prefix string) map[string]hook.Progress {
 	maps.Copy(all, former.Paused)
 	maps.Copy(all, former.Streams)
 	for name, p := range all {
-		if p.Types == nil { // an older server has stored it
+		if p.Types == nil { // the stored position names no types
 			p.Types = typesOf(name, former.Events, false)
 		}
 		p.Narrowed = p.Narrowed || !strings.HasPrefix(former.Prefix, prefix) && former.Term > 0

@@ -10,7 +10,7 @@ import (
 	"tidemark/client"
 )
 
-// ThreadOf also knows the thread of a reply from an older node.
+// ThreadOf returns the root of a reply, also of one that names it only by a tag.
 func ThreadOf(m *client.Message) tidemark.SeqID {
 	return cmp.Or(m.Thread, tidemark.TagsOf(m.Attributes).Thread)
 }

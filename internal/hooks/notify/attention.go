@@ -2,16 +2,11 @@ package notify
 
 import (
 	"context"
-	"errors"
 	"slices"
-	"sync/atomic"
-
-	"google.golang.org/grpc"
 
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/hooks/delivery"
-	pb "tidemark/rpc/tidemarkv1"
 )
 
 // A hook server sees neither the blocks of a user nor the threads that it follows. It asks the nodes what each message
@@ -24,24 +19,8 @@ const (
 	askedPerUser = 256
 )
 
-// unreadCalls gets the state of users from nodes of any version. It is safe for concurrent use.
-type unreadCalls struct {
-	*delivery.Link
-	// knowsMessages is that of the last answer.
-	knowsMessages atomic.Bool
-}
-
-// observe is an interceptor of the client, whose GetUnread does not return knows_messages.
-func (u *unreadCalls) observe(
-	ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, next grpc.UnaryInvoker,
-	options ...grpc.CallOption,
-) error {
-	err := next(ctx, method, request, reply, conn, options...)
-	if answer, ok := reply.(*pb.GetUnreadResponse); ok && err == nil {
-		u.knowsMessages.Store(answer.GetKnowsMessages())
-	}
-	return err
-}
+// unreadCalls gets the state of users. It is safe for concurrent use.
+type unreadCalls struct{ *delivery.Link }
 
 // get answers the queries in as few calls as their size allows.
 func (u *unreadCalls) get(ctx context.Context, queries []tidemark.UnreadQuery) (all []tidemark.UserUnread, err error) {
@@ -53,7 +32,7 @@ func (u *unreadCalls) get(ctx context.Context, queries []tidemark.UnreadQuery) (
 				break
 			}
 		}
-		states, err := u.call(ctx, queries[:n])
+		states, err := u.Cluster.GetUnread(ctx, queries[:n], client.DialogPrefix(u.Options.Prefix))
 		if err != nil {
 			return nil, err
 		}
@@ -61,29 +40,6 @@ func (u *unreadCalls) get(ctx context.Context, queries []tidemark.UnreadQuery) (
 		queries = queries[n:]
 	}
 	return all, nil
-}
-
-// call answers AttentionDue for an older cluster, which has neither blocks nor collapsed threads.
-func (u *unreadCalls) call(ctx context.Context, queries []tidemark.UnreadQuery) ([]tidemark.UserUnread, error) {
-	prefix := client.DialogPrefix(u.Options.Prefix)
-	if u.knowsMessages.Load() {
-		states, err := u.Cluster.GetUnread(ctx, queries, prefix)
-		if !errors.Is(err, tidemark.ErrUpgradeIncomplete) { // a restore can lower the feature level
-			return states, err
-		}
-	}
-	plain := slices.Clone(queries)
-	for i := range plain {
-		plain[i].Messages = nil
-	}
-	states, err := u.Cluster.GetUnread(ctx, plain, prefix)
-	if err == nil && u.knowsMessages.Load() {
-		return u.Cluster.GetUnread(ctx, queries, prefix)
-	}
-	for i := range states {
-		states[i].Messages = slices.Repeat([]tidemark.Attention{tidemark.AttentionDue}, len(queries[i].Messages))
-	}
-	return states, err
 }
 
 // verdicts has what messages are to one user. It is 0 for a message that the nodes were not asked about.

@@ -70,7 +70,7 @@ func loadJournal(ctx context.Context, s *Notifier, own share) (*journal, error) 
 		j.base = max(j.base, c.base)
 	}
 	j.claims.inherit(&j.header, own)
-	j.partial = j.partial || head.First > j.base // an older version or an operator has trimmed it
+	j.partial = j.partial || head.First > j.base // somebody has trimmed it
 	j.saved = j.header
 	return j, err
 }

@@ -31,8 +31,8 @@ func newNotifier(t *testing.T) *Notifier {
 	o.Name = "test"
 	o.Endpoints = rpctest.Start(t, 1, rpctest.Options{}).Addresses()
 	o.ClientOptions = []client.Option{client.WithDialOptions(bubble.DialOption(t))}
-	s, option := New(&delivery.Link{Options: &o, Logger: o.Logger, Metrics: hook.NewMetrics(&o, nil)})
-	check(s.Connect(s, option))
+	s := New(&delivery.Link{Options: &o, Logger: o.Logger, Metrics: hook.NewMetrics(&o, nil)})
+	check(s.Connect(s))
 	t.Cleanup(func() { s.Close() })
 	return s
 }

@@ -18,7 +18,7 @@ const (
 	mentionByName
 )
 
-// levelOf returns the level of a dialog. An older node says only whether it is muted.
+// levelOf returns the level of a dialog. A mute that names no level lets mentions pass.
 func levelOf(in *tidemark.Progress) tidemark.NotificationLevel {
 	if !in.Muted {
 		return tidemark.NotifyEverything

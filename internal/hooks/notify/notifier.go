@@ -5,9 +5,6 @@ import (
 	"maps"
 	"sync/atomic"
 
-	"google.golang.org/grpc"
-
-	"tidemark/client"
 	"tidemark/internal/hooks/delivery"
 )
 
@@ -21,11 +18,8 @@ type Notifier struct {
 	doubts atomic.Uint64
 }
 
-// New returns a notifier, and an option with which the link must connect.
-func New(link *delivery.Link) (*Notifier, client.Option) {
-	s := &Notifier{Link: link, unread: unreadCalls{Link: link}}
-	return s, client.WithDialOptions(grpc.WithChainUnaryInterceptor(s.unread.observe))
-}
+// New returns a notifier that uses a link.
+func New(link *delivery.Link) *Notifier { return &Notifier{Link: link, unread: unreadCalls{link}} }
 
 // Rounds returns what each worker of a term repeats. They get the shares from first on. Those of the term before must
 // have ended.

@@ -12,14 +12,13 @@ import (
 const (
 	// ledgerType has a header, and then rows. Numbers are uvarints, and a text follows its length.
 	ledgerType = "tidemark.hooks.ledger"
-	// mentionsType is ledgerType with the mentions after each row. An older version takes such a record for a lost one,
-	// so it is written only if a row has any.
+	// mentionsType is ledgerType with the mentions after each row. It is written only if a row has any.
 	mentionsType = "tidemark.hooks.ledger.mentions"
 	// linesType is mentionsType with the line after each row. It too is written only if a row needs it.
 	linesType = "tidemark.hooks.ledger.lines"
 	// doubtType has a JSON list of users who have got an event out of turn.
 	doubtType = "tidemark.hooks.doubt"
-	// noticeType has one notice as JSON. Only older versions write it, and they skip the other types.
+	// noticeType has one notice as JSON. Stored journals have it, and nothing writes it.
 	noticeType = "tidemark.hooks.notice"
 )
 
@@ -91,8 +90,7 @@ func appendRow(b []byte, a *account, p place) []byte {
 	return b
 }
 
-// mentionsOf returns what mentionsType adds to a row: two totals, and two bits for each shown message. An older
-// version ignores the upper ones.
+// mentionsOf returns what mentionsType adds to a row: two totals, and two bits for each shown message.
 func mentionsOf(key rowKey) [3]uint64 {
 	var bits uint64
 	if n := key.account.find(key.place); n != nil {

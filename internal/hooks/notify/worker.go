@@ -8,9 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/failstop/pause"
@@ -108,7 +105,7 @@ func (u *worker) start(ctx context.Context) error {
 		client.DialogPrefix(u.Options.Prefix))
 	if lacksDialogs(err) {
 		u.LimitBackoff(upgradeBackoff)
-		return fmt.Errorf("notifications wait until all nodes are upgraded and the cluster has dialogs: %w", err)
+		return fmt.Errorf("notifications wait until the cluster has built its dialogs: %w", err)
 	}
 	if err != nil {
 		return err
@@ -137,7 +134,7 @@ func (u *worker) start(ctx context.Context) error {
 }
 
 func lacksDialogs(err error) bool {
-	return errors.Is(err, tidemark.ErrUpgradeIncomplete) || status.Code(err) == codes.Unimplemented
+	return errors.Is(err, tidemark.ErrUpgradeIncomplete)
 }
 
 func (u *worker) load(ctx context.Context) error {

@@ -1,12 +1,8 @@
 package compat
 
-//lint:file-ignore SA1019 These tests are programs of an earlier release.
-
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,10 +13,8 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/fsm"
-	"tidemark/housekeeping"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/wait"
-	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -79,74 +73,6 @@ func TestTimelineProtoCompilesByItself(t *testing.T) {
 			t.Errorf("timeline.proto imports %s, which protoc -I rpc/tidemarkv1 does not find", path)
 		}
 	}
-}
-
-func TestEarlierNamesMeanTheSame(t *testing.T) {
-	t.Parallel()
-	if !errors.Is(fmt.Errorf("audit: %w", tidemark.ErrIndexPassed), tidemark.ErrPlacePassed) {
-		t.Error("ErrPlacePassed does not match")
-	}
-	policies := []tidemark.Policy{{Prefix: "conv/"}, {Prefix: "conv/big"}, {Prefix: "c"}}
-	for id, want := range map[tidemark.TimelineID]*tidemark.Policy{
-		"conv/big1": &policies[1], "conv/1": &policies[0], "inbox/a": nil,
-	} {
-		if got := tidemark.LongestPolicy(policies, id); got != want {
-			t.Errorf("%s has the policy %v, want %v", id, got, want)
-		}
-	}
-	at := time.Unix(7, 0)
-	commands := [][]byte{fsm.Noop{}.Encode()}
-	if !bytes.Equal(fsm.EncodeEntry(at, commands), fsm.AppendEntry(nil, at, commands)) {
-		t.Error("EncodeEntry differs from AppendEntry")
-	}
-}
-
-func TestEarlierCallsReadTheStore(t *testing.T) {
-	t.Parallel()
-	c := rpctest.Start(t, 1, rpctest.Options{})
-	seed(t, c, "conv/1", 3)
-	store := c.Leader().Store
-	page := must(store.Read(tidemark.Range{
-		Timeline: "conv/1", Start: tidemark.StartNewest, Direction: tidemark.Backward, Limit: 2, MaxBytes: 1 << 20,
-	}))(t)
-	if len(page.Messages) != 2 || page.Messages[0].SeqID != 2 {
-		t.Fatalf("Read: %+v", page)
-	}
-	digests, _, _, err := store.Digests("conv/1", []tidemark.SeqID{1, 3, 4})
-	if want := []tidemark.Digest{page.PreviousDigest, page.Head.Digest}; err != nil || !slices.Equal(digests, want) {
-		t.Errorf("Digests: %v, %v; want %v", digests, err, want)
-	}
-	pulled := must(store.Pull(tidemark.Pull{
-		Positions: []tidemark.PullPosition{{Timeline: "conv/1", After: 2}}, MaxBytes: 1 << 20, MaxMessages: 10,
-	}))(t).Timelines
-	if len(pulled) != 1 || len(pulled[0].Messages) != 1 || pulled[0].Messages[0].SeqID != 3 {
-		t.Errorf("Pull: %+v", pulled)
-	}
-	if m := store.Metrics(); m.MemTables < 1 || m.MemTableBytes == 0 || m.AppliedIndex < page.Applied {
-		t.Errorf("Metrics: %+v", m)
-	}
-}
-
-// Only the options of the server can trim here: the cluster's own housekeeping waits for a day.
-func TestRetentionIntervalTrimsByItsClock(t *testing.T) {
-	t.Parallel()
-	c := rpctest.Start(t, 1, rpctest.Options{
-		Housekeeping: func(_ string, o *housekeeping.Options) { o.Interval = 24 * time.Hour },
-		Server: func(_ string, o *rpc.Options) {
-			o.RetentionInterval = 10 * time.Millisecond
-			o.Clock = func() time.Time { return time.Now().Add(48 * time.Hour) }
-		},
-	})
-	seed(t, c, "conv/1", 5)
-	sdk := connect(t, c, signin.Credentials{})
-	check(t, sdk.SetPolicy(t.Context(), tidemark.Policy{Prefix: "conv/", MaxAge: 24 * time.Hour, KeepAtLeast: 2}))
-	eventually(t, func() error {
-		head, err := c.Leader().Store.Head("conv/1")
-		if err == nil && head.First != 4 {
-			err = fmt.Errorf("the first message is %d, want 4", head.First)
-		}
-		return err
-	})
 }
 
 func TestOnlyAnAdminErasesTimelinesWithReservedNames(t *testing.T) {

@@ -60,6 +60,49 @@ func TestUpgradeOfStoppedNodesToDialogs(t *testing.T) {
 	c.stopAndCheck()
 }
 
+// A member that stays down does not keep the others from serving. If it returns with a program that is too old, it
+// stops and says why.
+func TestUpgradeOfKilledNodes(t *testing.T) {
+	for _, upgraded := range []int{3, 2} {
+		t.Run(fmt.Sprint(upgraded, " of 3"), func(t *testing.T) {
+			installed := filepath.Join(t.TempDir(), "tidemark")
+			install := func(binary string) {
+				_ = os.Remove(installed) // there is none at first
+				check(t, os.Symlink(binary, installed))
+			}
+			old := released(t, Releases[4])
+			install(old)
+			c := describe(t, installed, today(t), 3)
+			c.start()
+			sdk := c.sdk()
+			appendUUIDs(t, sdk, 2)
+			check(t, c.KillAll())
+
+			install(today(t))
+			for _, node := range c.Nodes[:upgraded] {
+				check(t, node.Start())
+			}
+			appendUUIDs(t, sdk, 4)
+			for _, node := range c.Nodes[upgraded:] {
+				install(old)
+				check(t, node.Start())
+				eventually(t, func() error {
+					if log := node.Log(); !strings.Contains(log, "feature level 21") {
+						return fmt.Errorf("the node of 0.5 has not stopped at the new level:\n%s", log)
+					}
+					return nil
+				})
+				_ = node.Kill() // it may have ended
+				install(today(t))
+				check(t, node.Start())
+			}
+			check(t, c.WaitReady(within(t)))
+			appendUUIDs(t, sdk, 5)
+			c.stopAndCheck()
+		})
+	}
+}
+
 // appendUUIDs appends or retries the first messages of one timeline.
 func appendUUIDs(t *testing.T, sdk *client.Client, last tidemark.SeqID) {
 	for seq := tidemark.SeqID(1); seq <= last; seq++ {

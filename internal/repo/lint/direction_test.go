@@ -33,7 +33,9 @@ type layering struct {
 var layerings = []layering{
 	{
 		path:     "tidemark/pebblestore",
-		features: []string{"block", "catchup", "dialog", "receipt", "tag", "thread", "timer", "user"},
+		features: []string{
+			"block", "catchup", "dialog", "receipt", "tag", "thread", "timer", "user", "upgradedialogs", "upgradeusers",
+		},
 		hooks:    "features.go",
 		lists:    []string{"tables.go"},
 	},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/query"
 	"tidemark/jepsen/history"
 )
 
@@ -134,7 +135,7 @@ func lunch() *TagRecord {
 		r.Order = append(r.Order, w.ID)
 	}
 	r.Writes = append(r.Writes, TagWrite{ID: "lost", Sender: "ann", Tags: []string{"@ann"}})
-	mentions := tidemark.Range{Seq: 1, Limit: 2, Reader: "ann", Tags: &tidemark.TagOptions{Tags: []string{"@ann"}}}
+	mentions := query.Range{Seq: 1, Limit: 2, Reader: "ann", Tags: &tidemark.TagOptions{Tags: []string{"@ann"}}}
 	mainLine := newest(tagRoom, 3)
 	mainLine.Tags = &tidemark.TagOptions{WithoutReplies: true, WithoutReactions: true}
 	r.Pages = []TagPageSeen{

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // The names of the scenarios.
@@ -35,7 +36,7 @@ type Cluster interface {
 	Delete(ctx context.Context, timeline tidemark.TimelineID) error
 	SetLifetime(ctx context.Context, timeline tidemark.TimelineID, lifetime time.Duration) error
 	// Read takes a range that goes forward from a SeqID, or backward from the newest entry.
-	Read(ctx context.Context, at At, r tidemark.Range) (Page, error)
+	Read(ctx context.Context, at At, r query.Range) (Page, error)
 	Count(ctx context.Context, at At, q TagQuery) (TagCounts, error)
 }
 
@@ -177,7 +178,7 @@ func write(ctx context.Context, do func(context.Context) error) error {
 	return do(ctx)
 }
 
-func read(ctx context.Context, c Cluster, at At, r tidemark.Range) (Page, error) {
+func read(ctx context.Context, c Cluster, at At, r query.Range) (Page, error) {
 	ctx, cancel := context.WithTimeout(ctx, readPatience)
 	defer cancel()
 	return c.Read(ctx, at, r)
@@ -189,8 +190,8 @@ func count(ctx context.Context, c Cluster, at At, q TagQuery) (TagCounts, error)
 	return c.Count(ctx, at, q)
 }
 
-func newest(timeline tidemark.TimelineID, limit int) tidemark.Range {
-	return tidemark.Range{Timeline: timeline, Start: tidemark.StartNewest, Direction: tidemark.Backward, Limit: limit}
+func newest(timeline tidemark.TimelineID, limit int) query.Range {
+	return query.Range{Timeline: timeline, Start: query.StartNewest, Direction: query.Backward, Limit: limit}
 }
 
 // draft returns a message whose text is its id.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 const (
@@ -52,7 +53,7 @@ type TagWrite struct {
 // TagPageSeen is a read with options for tags, and its answer.
 type TagPageSeen struct {
 	Node      string
-	Range     tidemark.Range
+	Range     query.Range
 	Last      tidemark.SeqID
 	Seqs      []tidemark.SeqID
 	More      bool
@@ -198,11 +199,11 @@ func (t *tagger) ask(ctx context.Context, rng *rand.Rand, at At) {
 }
 
 // someRange selects by the tags of a query, or leaves out replies or reactions.
-func someRange(rng *rand.Rand, q *TagQuery, upTo tidemark.SeqID) tidemark.Range {
+func someRange(rng *rand.Rand, q *TagQuery, upTo tidemark.SeqID) query.Range {
 	r := newest(tagRoom, tagLimit)
 	if rng.IntN(2) == 0 {
 		from := 1 + tidemark.SeqID(rng.Uint64N(uint64(upTo)))
-		r = tidemark.Range{Timeline: tagRoom, Seq: from, Limit: tagLimit}
+		r = query.Range{Timeline: tagRoom, Seq: from, Limit: tagLimit}
 	}
 	r.Reader = q.Reader
 	r.Tags = &tidemark.TagOptions{WithSummaries: true}
@@ -230,7 +231,7 @@ func (r *TagRecord) finish(ctx context.Context, c Cluster, members []string) err
 	}
 	for more := true; more; {
 		from := tidemark.SeqID(len(r.Order) + 1)
-		page, err := c.Read(ctx, At{Node: members[0]}, tidemark.Range{Timeline: tagRoom, Seq: from, Limit: 500})
+		page, err := c.Read(ctx, At{Node: members[0]}, query.Range{Timeline: tagRoom, Seq: from, Limit: 500})
 		if err != nil {
 			return fmt.Errorf("read %s from %d: %w", tagRoom, from, err)
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 // check replays the writes in their final order. Each answer names the last SeqID of its state, so it must equal the
@@ -131,9 +132,9 @@ func (e *tagEntry) matches(o *tidemark.TagOptions) bool {
 }
 
 // matching returns up to limit entries of a range, in its direction.
-func (m *tagModel) matching(r *tidemark.Range, limit int) (seqs []tidemark.SeqID) {
+func (m *tagModel) matching(r *query.Range, limit int) (seqs []tidemark.SeqID) {
 	at, step := int(r.Seq), 1
-	if r.Start == tidemark.StartNewest {
+	if r.Start == query.StartNewest {
 		at, step = len(m.entries), -1
 	}
 	for ; at >= 1 && at <= len(m.entries) && len(seqs) < limit; at += step {

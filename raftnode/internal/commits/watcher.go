@@ -9,7 +9,7 @@ import (
 )
 
 // A Watcher that cannot ask waits from firstPause up to longestPause, or until the leader changes. The first pauses
-// are those for a dial, and the longest ones those under an older leader.
+// are those for a dial.
 const (
 	firstPause   = time.Millisecond
 	longestPause = time.Second

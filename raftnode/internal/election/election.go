@@ -24,8 +24,7 @@ import (
 // depend on when an election starts. TimeoutNow bypasses what protects a live leader in the
 // library: pre-votes, and voters that refuse while they know a leader. The canvass replaces both,
 // because a voter that hears the leader refuses. A node that alone cannot hear the leader therefore
-// disturbs nobody. The library's own timers keep running, for voters of a version without the
-// canvass.
+// disturbs nobody. The library's own timers keep running as a last resort.
 
 // Elections starts elections early for one node.
 type Elections struct {

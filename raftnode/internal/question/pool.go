@@ -11,7 +11,6 @@ import (
 
 // Dialer is the part of *peer.Mux that makes connections. Closing the Mux ends them.
 type Dialer interface {
-	TakesQuestions(id string) bool
 	Dial(ctx context.Context, kind peer.Kind, id, address string) (net.Conn, error)
 }
 
@@ -42,7 +41,7 @@ func NewPool(ctx context.Context, dialer Dialer, patience func() time.Duration) 
 }
 
 // Get returns the connection to a node. It never waits: without a connection it returns nil, and dials in the
-// background if the node's version takes questions.
+// background.
 //
 // A new address ends the connection to the former one. This node may have missed that the member was replaced, and
 // the term of a removed process must not count for the new member.
@@ -60,7 +59,7 @@ func (p *Pool) Get(id, address string) *Conn {
 	if l.conn != nil && !l.conn.Broken() {
 		return l.conn
 	}
-	if !l.dialing && time.Since(l.failed) >= RedialPause && p.dialer.TakesQuestions(id) {
+	if !l.dialing && time.Since(l.failed) >= RedialPause {
 		l.dialing = true
 		go p.dial(l, id)
 	}

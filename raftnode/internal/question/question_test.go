@@ -143,12 +143,10 @@ func testSilenceEndsTheConnection(t *testing.T) {
 
 // fakeDialer reaches a node that is up, and never answers.
 type fakeDialer struct {
-	t         *testing.T
-	takes, up atomic.Bool
-	dials     atomic.Int64
+	t     *testing.T
+	up    atomic.Bool
+	dials atomic.Int64
 }
-
-func (d *fakeDialer) TakesQuestions(string) bool { return d.takes.Load() }
 
 func (d *fakeDialer) Dial(context.Context, peer.Kind, string, string) (net.Conn, error) {
 	d.dials.Add(1)
@@ -175,8 +173,6 @@ func testPoolDialsInTheBackground(t *testing.T) {
 		}
 		return conn
 	}
-	expect("an older node", false, 0)
-	dialer.takes.Store(true)
 	expect("a node that is down", false, 1)
 	dialer.up.Store(true)
 	time.Sleep(RedialPause)
@@ -189,7 +185,6 @@ func TestPoolLeavesAFormerAddress(t *testing.T) { bubble.Run(t, testPoolLeavesAF
 
 func testPoolLeavesAFormerAddress(t *testing.T) {
 	dialer := &fakeDialer{t: t}
-	dialer.takes.Store(true)
 	dialer.up.Store(true)
 	pool := NewPool(t.Context(), dialer, usualPatience)
 	connect := func(address string) *Conn {

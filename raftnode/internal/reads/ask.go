@@ -14,8 +14,6 @@ type answer struct {
 	question.Answer
 	from string
 	err  error
-	// byGRPC says that the member may run an older version.
-	byGRPC bool
 }
 
 // ask sends a question of the kind Term or ReadIndex, and returns at once. answers gets one value, and must have room
@@ -44,7 +42,7 @@ func (r *Reads) call(round context.Context, member raft.Server, q question.Quest
 	ctx, cancel := r.within(r.cfg.Context)
 	defer cancel()
 	defer context.AfterFunc(round, cancel)()
-	a := answer{from: string(member.ID), byGRPC: true}
+	a := answer{from: string(member.ID)}
 	client, err := r.cfg.Clients.Get(a.from, string(member.Address))
 	switch {
 	case err != nil:

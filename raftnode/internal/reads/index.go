@@ -42,8 +42,7 @@ import (
 // the term is still T in step 4, and the commit index only moves after the term.
 //
 // So the entry at R has the term T, is committed, and is on this node's disk. That is what package commits needs to
-// let a follower apply it at once. Older versions leave the disk out of step 2. They answer only by gRPC, and a
-// follower learns nothing from such an answer.
+// let a follower apply it at once.
 
 // readPoint is the answer of a round. On a leader, a majority will not elect another leader before
 // unopposed, which is zero if no majority says so; see Staleness.
@@ -215,9 +214,7 @@ func (r *Reads) askLeader(ctx context.Context) (readPoint, error) {
 	if a.err != nil {
 		return readPoint{}, fmt.Errorf("%w: ask %s for a read index: %w", tidemark.ErrNoLeader, id, a.err)
 	}
-	if !a.byGRPC {
-		r.cfg.Learn(a.Index, a.Term)
-	}
+	r.cfg.Learn(a.Index, a.Term)
 	return readPoint{index: a.Index, term: a.Term}, nil
 }
 

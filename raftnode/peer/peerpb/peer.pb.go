@@ -480,8 +480,8 @@ func (*TermRequest) Descriptor() ([]byte, []int) {
 type TermResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Term  uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
-	// The time since the node last heard the leader of that term. Absent if it knows no leader, if it
-	// would elect another one, or if its version does not report the time.
+	// The time since the node last heard the leader of that term. Absent if it knows no leader, or would elect another
+	// one.
 	HeardNanos    *uint64 `protobuf:"varint,2,opt,name=heard_nanos,json=heardNanos,proto3,oneof" json:"heard_nanos,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -534,7 +534,7 @@ func (x *TermResponse) GetHeardNanos() uint64 {
 type ReadIndexRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The asking node, and its term when it began to ask. With that, the leader needs one answer less to know
-	// that no other node was elected. Older versions leave both out.
+	// that no other node was elected.
 	NodeId        string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	Term          uint64 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -650,8 +650,7 @@ type CanvassRequest struct {
 	// A quorum supports it, and it now stands for election: the support should last until the election
 	// ends.
 	Stands bool `protobuf:"varint,6,opt,name=stands,proto3" json:"stands,omitempty"`
-	// It only asks whether the voter would support it, and the answer promises nothing. A voter of a
-	// version without this field promises its support: that is safe, but can delay an election.
+	// It only asks whether the voter would support it, and the answer promises nothing.
 	Poll          bool `protobuf:"varint,7,opt,name=poll,proto3" json:"poll,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1001,7 +1000,7 @@ type InfoResponse struct {
 	Term             uint64    `protobuf:"varint,10,opt,name=term,proto3" json:"term,omitempty"`
 	LeaderId         string    `protobuf:"bytes,11,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"`
 	Members          []*Member `protobuf:"bytes,12,rep,name=members,proto3" json:"members,omitempty"`
-	// The highest feature level that the node understands; 0 if it does not report one.
+	// The highest feature level that the node understands.
 	Level uint32 `protobuf:"varint,13,opt,name=level,proto3" json:"level,omitempty"`
 	// Its disk is nearly full: it should not lead if another node can.
 	ShortOfDisk bool `protobuf:"varint,14,opt,name=short_of_disk,json=shortOfDisk,proto3" json:"short_of_disk,omitempty"`
@@ -1016,7 +1015,7 @@ type InfoResponse struct {
 	// What it has kept of one whose transfer broke: the number of bytes, and their CRC-32C.
 	SnapshotBytes uint64 `protobuf:"varint,19,opt,name=snapshot_bytes,json=snapshotBytes,proto3" json:"snapshot_bytes,omitempty"`
 	SnapshotSum   uint32 `protobuf:"varint,20,opt,name=snapshot_sum,json=snapshotSum,proto3" json:"snapshot_sum,omitempty"`
-	// Why it does not keep up; empty if it does. Absent if its version does not judge that.
+	// Why it does not keep up; empty if it does. Always present.
 	Behind *string `protobuf:"bytes,21,opt,name=behind,proto3,oneof" json:"behind,omitempty"`
 	// How old its data may be; 0 if that is unknown.
 	StalenessNanos int64 `protobuf:"varint,22,opt,name=staleness_nanos,json=stalenessNanos,proto3" json:"staleness_nanos,omitempty"`

@@ -27,6 +27,7 @@ export interface DeviceFrame {
   append?: AppendRequest;
   ack?: AckRequest;
   sync?: SyncRequest;
+  /** An edit has the whole content, as with replace: a device merges by itself. */
   revise?: ReviseRequest;
   read?: ReadRequest;
   verify?: VerifyRequest;
@@ -226,8 +227,9 @@ export interface AppendRequest {
    * Which inboxes get a reference to the message, atomically with it. A retry delivers
    * nothing more, whatever it says and whatever became of the recipient set: the first
    * append has delivered.
-   * Caution: without this field the message reaches no participant's inbox, and that is no error, unless the
-   * conversation was made with SetParticipantsRequest.messenger or always_fan_out.
+   * Without this field the message goes to the recipient set. A conversation follows its always_fan_out, with or
+   * without this field. A stored set that has not changed since the upgrade (see docs/operate/upgrade.md) gets only the
+   * appends that ask for it.
    */
   fan_out?: FanOut;
   /**
@@ -237,7 +239,7 @@ export interface AppendRequest {
   advance_sender_cursor?: boolean;
   /**
    * The message disappears so long after its server time, or lasts if this is 0. If absent, the timeline's attribute
-   * "tidemark.timer" decides. A retry keeps the expiry of the first append. This field and the next two need feature level 20.
+   * "tidemark.timer" decides. A retry keeps the expiry of the first append.
    */
   timer_seconds?: number;
   /**
@@ -266,7 +268,7 @@ export interface AckRequest {
   rewind?: boolean;
   /**
    * An item that fails, as because its timeline was deleted, is in failed, and the others are
-   * done. Until all members run a version that knows this, the call still fails as a whole.
+   * done.
    */
   partial_success?: boolean;
 }
@@ -350,6 +352,7 @@ export interface ReadRequest {
    * Only the messages that a screen draws, without the entries of edits, reactions, recalls and expiries. An edited
    * message has its newest content, and a recalled one stays without content. An expired one stays only as the root of
    * a thread. The page may end early: see next_seq_id. Not with without_content.
+   * A backward read implies it, unless it has tags, with_previous_digests or without_content.
    */
   messages_only?: boolean;
   /**
@@ -381,7 +384,7 @@ export interface ReadRequest {
   without_content?: boolean;
   /**
    * Only the messages that have one of these tags, of which there may be 16; see docs/reference/tags.md. This field
-   * and the next four need feature level 19, and do not go with without_content.
+   * and the next four do not go with without_content.
    */
   tags?: string[];
   /** Leaves out the messages that give a reaction or take one back. Not with tags. */
@@ -394,7 +397,7 @@ export interface ReadRequest {
   with_previous_digests?: boolean;
   /**
    * Leaves out the messages whose timers have run out, and the entries of their expiry. The root of a thread that still
-   * has replies stays. It goes with the other options for tags, and needs feature level 20.
+   * has replies stays. It goes with the other options for tags.
    */
   without_expired?: boolean;
 }
@@ -439,7 +442,7 @@ export interface ListCursorsRequest {
   max_bytes?: number;
   /**
    * With timeline: if the conversation has more participants than this, the answer has receipt_counts in place of
-   * cursors. It needs feature level 20.
+   * cursors.
    */
   counts_above?: number;
 }
@@ -476,7 +479,7 @@ export interface SetParticipantsRequest {
   /**
    * With fan-out, which is the default, the inbox of each of up to 10,000 participants is in the
    * recipient set. Without it there may be 1,000,000, who read the timeline itself.
-   * Caution: this alone delivers nothing. Set messenger or always_fan_out, so that each append reaches those inboxes.
+   * Turning it on also turns always_fan_out on, unless the request names that.
    */
   fan_out?: boolean;
   /** Hides the cursors of each participant from the others. */
@@ -489,27 +492,25 @@ export interface SetParticipantsRequest {
    */
   message?: AppendRequest;
   /**
-   * Every append goes to the recipient set, whether or not it asks for that. It needs fan-out, and
-   * feature level 16.
+   * Every append goes to the recipient set, whether or not it asks for that. That is the default. It needs
+   * fan-out.
    */
   always_fan_out?: boolean;
-  /** Lets participants with the role reader give reactions. This and the next need feature level 19. */
+  /** Lets participants with the role reader give reactions. */
   readers_react?: boolean;
   /** Refuses the tag @all from participants who are no moderators. */
   moderators_mention_all?: boolean;
-  /**
-   * Replies count and notify only for the followers of their thread, until those read the thread. This field and the
-   * following ones need feature level 20.
-   */
+  /** Replies count and notify only for the followers of their thread, until those read the thread. */
   collapsed_threads?: boolean;
   /** The conversation has at most two participants, and one who blocks the other gets nothing more from it. */
   direct?: boolean;
   /** Other participants do not learn that a user has cleared or hidden the conversation. */
   private_deletions?: boolean;
   /**
-   * Turns on what a messenger should have, unless this request sets it otherwise: collapsed_threads, private_deletions,
-   * readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they are set already, it also allows each
-   * user 8 reactions on a message, and sets channel_above to 10,000.
+   * Gives an older conversation the settings that a new one has, unless this request sets them otherwise:
+   * collapsed_threads, private_deletions, readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they
+   * are set already, it also allows each user 8 reactions on a message, and sets channel_above to 10,000. A
+   * conversation that is created without fan-out and without this field has readers_react off.
    */
   messenger?: boolean;
   /**
@@ -675,7 +676,7 @@ export interface Report {
  * after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
  */
 export interface History {
-  /** A UUID; empty for a cluster that was formed by an old version and has no name yet. */
+  /** A UUID. It is empty until the cluster has a name. */
   cluster_id?: string;
   /** Counts, from 1, how often the cluster was made of what was left of it. */
   epoch?: number;
@@ -687,21 +688,15 @@ export interface Welcome {
   heartbeat_millis?: number;
   /** When the token ends the session, unless it is renewed. It does not depend on the device's clock. */
   expires_in_millis?: string;
-  /** The gateway knows Watch.merge_receipts. */
+  /** It is always true. */
   merges_receipts?: boolean;
-  /** The gateway knows the requests about dialogs. While the cluster does not, they fail with UPGRADE_INCOMPLETE. */
+  /** It is always true. */
   knows_dialogs?: boolean;
-  /**
-   * The gateway knows count_tags, the options of read for tags, and read_tags. While the cluster does not, they
-   * fail with UPGRADE_INCOMPLETE.
-   */
+  /** It is always true. */
   knows_tags?: boolean;
-  /** The gateway knows DeviceFrame.accept_withheld. */
+  /** It is always true. */
   knows_withheld?: boolean;
-  /**
-   * The gateway knows the requests and fields of feature level 20: timers, collapsed threads, levels and blocks. The
-   * cluster has that level if its answers to sync_dialogs have blocks_version.
-   */
+  /** It is always true. */
   knows_terms?: boolean;
   /** The gateway has a search server to pass searches to. */
   searches?: boolean;
@@ -737,7 +732,10 @@ export interface AppendResponse {
   seq_id?: string;
   server_time?: string;
   digest?: string;
-  /** The message was there before: the other fields are those of the first time. */
+  /**
+   * The message was there before: the other fields are those of the first time. If the message has been trimmed since,
+   * only seq_id is known.
+   */
   duplicate?: boolean;
   /** Opaque. A session read with it sees this append. */
   position?: string;
@@ -795,7 +793,10 @@ export interface ReviseResponse {
   seq_id?: string;
   server_time?: string;
   digest?: string;
-  /** The same revision was made before; the fields above are those of the first time. */
+  /**
+   * The same revision was made before; the fields above are those of the first time. If its entry has been trimmed or
+   * compacted since, only seq_id is known.
+   */
   duplicate?: boolean;
   /** How many inboxes got a reference to the entry; 0 for a duplicate. */
   inboxes?: number;
@@ -932,10 +933,7 @@ export interface SyncDialogsResponse {
   position?: string;
   applied_index?: string;
   history?: History;
-  /**
-   * As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it, and only from feature
-   * level 20 on.
-   */
+  /** As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it. */
   blocks_version?: string;
 }
 
@@ -1156,7 +1154,7 @@ export interface AckItem {
   floor_seq_id?: string;
   /**
    * In place of read_seq_id, or above it: raises the read mark, but leaves the replies in collapsed threads unread. Not
-   * with rewind. It needs feature level 20.
+   * with rewind.
    */
   main_read_seq_id?: string;
 }
@@ -1179,10 +1177,7 @@ export interface SyncPosition {
    * the answer, but count for its limits: begin the first one right after after_seq_id.
    */
   only?: SeqInterval[];
-  /**
-   * Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only. It needs feature
-   * level 20.
-   */
+  /** Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only. */
   catch_up?: CatchUp;
 }
 
@@ -1199,17 +1194,25 @@ export interface Consistency {
   local?: ConsistencyLocal;
 }
 
-/** RevisedContent replaces what a message says, as a whole. */
+/** RevisedContent names what an edit changes, which must be something. The message keeps all else but its salt. */
 export interface RevisedContent {
-  /** At most 255 bytes. */
+  /** At most 255 bytes. An empty one clears the type. */
   type?: string;
-  /** At most 256 KiB. */
+  /** At most 256 KiB. An empty one clears the payload. */
   payload?: string;
   /**
-   * At most 4 KiB, all keys and values together.
+   * Attributes with their new values. Afterwards the message has at most 4 KiB, all keys and values together.
+   * An empty tidemark.tags removes the tags.
    * In a conversation, the cluster adds tidemark.salt if that is missing and has room.
    */
   attributes?: Record<string, string>;
+  /** Keys to remove, none of attributes, and at most 4 KiB together. */
+  remove_attributes?: string[];
+  /**
+   * The message keeps nothing of its content but its thread. Not with remove_attributes. The metadata
+   * "tidemark-edit: whole" says the same, and nodes of release 0.6 accept it.
+   */
+  replace?: boolean;
 }
 
 export type Direction =
@@ -1250,7 +1253,7 @@ export interface Join {
   first_seq_id?: string;
   /**
    * Sets the read mark of a new participant to the last message before the join, so its history is
-   * not unread. It needs feature level 16.
+   * not unread.
    */
   mark_read?: boolean;
 }
@@ -1282,9 +1285,9 @@ export interface DialogUpdate {
   /** A dialog has at most 1,024 bytes of keys and values. */
   set_attributes?: Record<string, string>;
   remove_attributes?: string[];
-  /** Raises up to 16 read marks of tags, such as those of threads. It needs feature level 19. */
+  /** Raises up to 16 read marks of tags, such as those of threads. */
   read_tags?: TagMark[];
-  /** As in AckItem. This field and the following ones need feature level 20. */
+  /** As in AckItem. */
   main_read_seq_id?: string;
   /** In place of muted. Each level but EVERYTHING mutes, and may have muted_until. */
   notification_level?: NotificationLevel;
@@ -1568,7 +1571,7 @@ export interface Dialog {
   digest?: string;
   /** Absent unless muted is set. */
   notification_level?: NotificationLevel;
-  /** The conversation's timer, which is 0 if messages last. Only with with_previews, and from feature level 20 on. */
+  /** The conversation's timer, which is 0 if messages last. Only with with_previews. */
   timer_seconds?: number;
   /** Present if the conversation has collapsed threads. */
   threads?: DialogThreads;
@@ -1576,7 +1579,7 @@ export interface Dialog {
   direct?: boolean;
   /**
    * When the user's participation began. By this field and the next two, a device tells whether a change that it has yet
-   * to send or to repeat is outdated. They come only with with_previews, and from feature level 20 on.
+   * to send or to repeat is outdated. They come only with with_previews.
    */
   joined_at?: string;
   /** Counts the updates that have changed the user's settings or followed threads. Messages and marks do not change it. */
@@ -2181,6 +2184,8 @@ export const requestFields: Record<string, Record<string, string>> = {
     type: "string",
     payload: "base64",
     attributes: "string{}",
+    remove_attributes: "string[]",
+    replace: "bool",
   },
   ReadAck: {
     delivered_seq_id: "uint64",

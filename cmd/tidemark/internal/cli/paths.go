@@ -25,7 +25,7 @@ func (a *app) expandPath(source, path string) (string, error) {
 	if !home && !pathVariable.MatchString(path) {
 		return path, nil
 	}
-	// Older versions took such a path literally, and a node must find its data again.
+	// A node may have its data under that very name, and must find it again.
 	if _, err := os.Lstat(path); err == nil {
 		a.Warnf("%s: %q exists under this very name, so it is not expanded", source, path)
 		return path, nil

@@ -14,12 +14,10 @@ import (
 
 // This file answers an unknown command or flag with the one that the user probably wants.
 
-// commandHints are for commands that older versions had, or that other databases have. The key is the command
+// commandHints are for commands that users expect, such as those of other databases. The key is the command
 // line without "tidemark".
 var commandHints = map[string]string{
-	"demo":         "it has moved out of the binary: run `make demo` in the source tree, or try `tidemark dev`",
-	"bench growth": "it has moved out of the binary: run `make bench-growth` in the source tree",
-
+	"demo":    "run `make demo` in the source tree, or try `tidemark dev`",
 	"start":   runHint,
 	"run":     runHint,
 	"up":      runHint,

@@ -73,8 +73,6 @@ func TestMistakesGetAHint(t *testing.T) {
 		"demo":                        "make demo",
 		"demo --nodes 3":              "make demo",
 		"help demo":                   "make demo",
-		"bench growth --html x":       "make bench-growth",
-		"help bench growth":           "make bench-growth",
 		"edit c 1 new":                "did you mean revise?",
 		"start":                       "tidemark dev",
 		"init":                        "tidemark serve",

@@ -104,7 +104,7 @@ func (p *Plan) keys(ctx context.Context) error {
 	for _, h := range p.file.holders() {
 		key, err := p.dir.readKey(h.id)
 		if h.id == admin && errors.Is(err, fs.ErrNotExist) {
-			continue // An earlier release has written the directory.
+			continue // The admin has its certificate, and the directory need not have a key for it.
 		}
 		if err != nil {
 			return fmt.Errorf("%w; run `tidemark deploy write` first", err)

@@ -11,8 +11,7 @@ import (
 	"tidemark/internal/auth/authn"
 )
 
-// Earlier releases accept most values beyond these limits. Such a value therefore acts as the limit itself, unless
-// no server could run with it.
+// A value beyond one of these limits acts as the limit itself, unless no server could run with it.
 const (
 	// A shorter interval makes a busy loop.
 	minInterval = 5 * time.Millisecond

@@ -69,7 +69,7 @@ func (w *deadlineWatch) report(ctx context.Context) {
 		if err == nil {
 			return
 		}
-		// The server's own calls show an outage, and a node of an older version does not know the call.
+		// The server's own calls show an outage.
 		w.files.logger.Debug("cannot report the deadlines of the credentials", "endpoint", endpoint, "error", err)
 	}
 }

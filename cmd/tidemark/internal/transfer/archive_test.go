@@ -26,9 +26,6 @@ import (
 func connectCold(t *testing.T) (c *client.Client, failure *atomic.Pointer[error]) {
 	failure = &atomic.Pointer[error]{}
 	fail := func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
-		if _, job := r.(*pb.EraseUserRequest); job { // only the client's own calls meet these failures
-			return nil, tidemark.ErrUpgradeIncomplete
-		}
 		read, _ := r.(*pb.ReadRequest)
 		revise, _ := r.(*pb.ReviseRequest)
 		if err := failure.Load(); err != nil && read.GetTimeline()+revise.GetTimeline() == "cold" {
@@ -84,23 +81,5 @@ func TestExportWithAFailingArchive(t *testing.T) {
 			}
 			return err
 		})
-	})
-}
-
-func TestEraseUserWithAFailingArchive(t *testing.T) {
-	bubble.Run(t, func(t *testing.T) {
-		c, failure := connectCold(t)
-		failsClearly(t, failure, func(ctx context.Context) error {
-			_, err := c.EraseUser(ctx, "bob", nil)
-			return err
-		})
-		for _, timeline := range []tidemark.TimelineID{"a", "cold", "z"} {
-			for seq := range tidemark.SeqID(2) {
-				m, err := c.Get(t.Context(), timeline, seq+1)
-				if err != nil || m.Revision == nil || !m.Revision.Redacted {
-					t.Errorf("%s %d is not redacted: %v", timeline, seq+1, err)
-				}
-			}
-		}
 	})
 }

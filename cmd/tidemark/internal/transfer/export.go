@@ -34,8 +34,6 @@ type Export struct {
 // Exported is the result of an export.
 type Exported struct {
 	Messages, Participants, Dialogs int
-	// WithoutDialogs says that Export.Dialogs was not set, or that the cluster is too old to list such state.
-	WithoutDialogs bool
 	// Trimmed are the timelines whose oldest messages were trimmed during the export. Deleted are
 	// those that were deleted.
 	Trimmed []Beginning
@@ -66,7 +64,6 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	if err != nil {
 		return summary, err
 	}
-	summary.WithoutDialogs = !e.Dialogs
 	var damaged []tidemark.TimelineID
 	var damage error
 	var lines spool
@@ -116,13 +113,8 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	return summary, damage
 }
 
-// begin lists the timelines. It turns Dialogs off for a cluster below feature level 20.
+// begin lists the timelines.
 func (e *Export) begin(ctx context.Context, c *client.Client) (heads []client.Timeline, err error) {
-	if e.Dialogs {
-		if e.Dialogs, err = newPast(c, false, nil).knowsTerms(ctx); err != nil {
-			return nil, err
-		}
-	}
 	e.users = map[tidemark.Principal]bool{}
 	var total uint64
 	for head, err := range c.Timelines(ctx, e.Prefix) {
@@ -212,8 +204,7 @@ func (e *Export) messages(
 		if message.Thread == root {
 			record.ThreadSeqID = 0
 		}
-		// Earlier versions refuse the field, so it goes only into files that they cannot read anyway.
-		record.Silent = message.Silent && isRedacted(&message) && (e.Dialogs || record.ExpiresAt != nil)
+		record.Silent = message.Silent && isRedacted(&message)
 		// The file lacks the entry by which the counts go. Without the flag, the importing cluster adds its own.
 		if r := record.Revision; r != nil && tidemark.SeqID(r.SeqID) > head.Last {
 			r.Expired = false

@@ -165,10 +165,7 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 		f.past.progress()
 		return err
 	}
-	draft, err := f.past.appendable(feeding, &p.draft)
-	if err != nil {
-		return err
-	}
+	draft := appendable(&p.draft)
 	select {
 	case f.slots <- struct{}{}:
 	case <-feeding.Done():

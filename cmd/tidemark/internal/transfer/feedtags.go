@@ -71,13 +71,10 @@ func (f *feeder) leavesOutExpired(ctx context.Context, p *parsed) (bool, error) 
 // renumber gives the tags of an exported message the SeqID that their root or target has here. It reports whether to
 // append the message.
 func (f *feeder) renumber(ctx context.Context, p *parsed) (appends bool, err error) {
-	if p.draft.Attributes.Value(tidemark.TagsAttribute) == "" {
+	if p.draft.Attributes.Value(tidemark.TagsAttribute) == "" || !p.tagging.Links() {
 		return true, nil
 	}
 	s := &f.stretch
-	if err := f.past.needTags(ctx, s.id); err != nil || !p.tagging.Links() {
-		return err == nil, err
-	}
 	// An earlier import may have found a root that is gone now. The cluster would take the other tags for a conflict.
 	if f.past.of(s.id).last > 0 || f.Overrule {
 		held, err := f.past.c.GetByID(ctx, s.id, p.draft.ID)

@@ -366,16 +366,6 @@ func (p *part) lookBack(ctx context.Context, past *past) error {
 	senders := make([]string, len(p.messages))
 	for i := range p.messages {
 		senders[i] = p.messages[i].Sender
-		if !p.messages[i].ExpiresAt.IsZero() {
-			if err := past.needTerms(ctx, p.timeline); err != nil {
-				return err
-			}
-		}
-		if p.messages[i].Attributes[tidemark.TagsAttribute] != "" {
-			if err := past.needTags(ctx, p.timeline); err != nil {
-				return err
-			}
-		}
 	}
 	if err := past.lookAtUsers(ctx, senders); err != nil {
 		return err

@@ -70,7 +70,7 @@ func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary 
 		absent:  err != nil && !p.of(id).deleted && !summary.failed[id],
 		locator: newLocator(p, id), summary: summary, skipped: err != nil || summary.failed[id],
 		repeated: head.Attributes[dialogsAttribute] != "" && !p.overrule,
-	}, p.needTerms(ctx, id)
+	}, nil
 }
 
 // end does nothing for nil.

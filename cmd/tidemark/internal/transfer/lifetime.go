@@ -28,9 +28,6 @@ func exportLifetime(lines *spool, head *client.Timeline) error {
 
 // needLifetime returns an error unless setLifetime is possible. It precedes the messages, which would otherwise stay.
 func (p *past) needLifetime(ctx context.Context, id tidemark.TimelineID) error {
-	if err := p.needTags(ctx, id); err != nil {
-		return err
-	}
 	const needed = tidemark.VerbRead | tidemark.VerbRecipients | tidemark.VerbTrim
 	verbs, err := p.c.Access().Can(ctx, "", id)
 	if err != nil {
@@ -49,11 +46,6 @@ func (l *locator) leavesOutExpired(
 	ctx context.Context, d *tidemark.Draft, written time.Time, ofFiles, ofTimeline time.Duration,
 ) (bool, error) {
 	outlived := func(lifetime time.Duration) bool { return lifetime > 0 && time.Since(written) >= lifetime }
-	if d.Timer.At != 0 {
-		if err := l.needTerms(ctx, l.id); err != nil {
-			return false, err
-		}
-	}
 	retained := l.overrule || written.IsZero() || !outlived(ofFiles) && !outlived(ofTimeline)
 	if retained && !exchange.HasExpired(d) {
 		return false, nil

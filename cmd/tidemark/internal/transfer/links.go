@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/exchange"
@@ -162,31 +159,4 @@ func retag(d *tidemark.Draft, t *exchange.Tagging, to tidemark.SeqID, spare int,
 // reactionRefused reports whether the error of a reaction is about its target.
 func reactionRefused(err error) bool {
 	return errors.Is(err, tidemark.ErrInvalid) || errors.Is(err, tidemark.ErrRedacted) || isAbsent(err)
-}
-
-// indexesTags reports whether the cluster has the feature level of tags. A node of an earlier release would store
-// them without a complaint, and never index them.
-func (p *past) indexesTags(ctx context.Context, id tidemark.TimelineID) (bool, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.tags == nil {
-		switch _, err := p.c.CountTags(ctx, id, client.TagQuery{Tags: []string{tidemark.MentionAll}}); {
-		case errors.Is(err, tidemark.ErrUpgradeIncomplete), status.Code(err) == codes.Unimplemented:
-			p.tags = new(false)
-		case err == nil, isAbsent(err), errors.Is(err, tidemark.ErrPermissionDenied):
-			p.tags = new(true) // This node checks the level of each write.
-		default:
-			return false, err
-		}
-	}
-	return *p.tags, nil
-}
-
-// needTags returns an error unless indexesTags.
-func (p *past) needTags(ctx context.Context, id tidemark.TimelineID) error {
-	if indexes, err := p.indexesTags(ctx, id); indexes || err != nil {
-		return err
-	}
-	return fmt.Errorf("%w: the tags, their settings or the lifetime of %s need feature level 19; "+
-		"upgrade all nodes, and repeat the import", tidemark.ErrUpgradeIncomplete, id)
 }

@@ -103,9 +103,6 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 		change.FanOut = nil // The group has become a channel, perhaps by an earlier import, and cannot turn back.
 	}
 	m.siftSettings(&change)
-	if err := m.needSettings(ctx, &change); err != nil {
-		return nil, err
-	}
 	if len(change.Add) == 0 && !hasSettings(&change) {
 		return nil, nil
 	}
@@ -139,18 +136,7 @@ func (m *membership) send(ctx context.Context, change tidemark.ParticipantChange
 	return err
 }
 
-func hasSettings(change *tidemark.ParticipantChange) bool { return settings.Level(change) != 0 }
-
-// needSettings returns an error unless the cluster knows the settings of a change.
-func (m *membership) needSettings(ctx context.Context, change *tidemark.ParticipantChange) error {
-	switch level := settings.Level(change); {
-	case level >= settings.LevelTerms:
-		return m.needTerms(ctx, m.id)
-	case level >= settings.LevelTags:
-		return m.needTags(ctx, m.id)
-	}
-	return nil
-}
+func hasSettings(change *tidemark.ParticipantChange) bool { return settings.AnyNamed(change) }
 
 // refuseDeleted returns errDeleted if the joins would create a deleted timeline again.
 func (m *membership) refuseDeleted(ctx context.Context, joins []tidemark.Join) error {

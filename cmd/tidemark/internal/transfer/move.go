@@ -1,11 +1,7 @@
 package transfer
 
 import (
-	"bytes"
 	"context"
-	"encoding/binary"
-	"errors"
-	"fmt"
 	"sync"
 	"time"
 
@@ -13,7 +9,6 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/exchange/sorter"
 	"tidemark/internal/exchange/staging"
 )
 
@@ -52,8 +47,6 @@ type mover struct {
 	mu      sync.Mutex
 	stage   *staging.Stage
 	summary Summary
-	// marks has the SeqID up to which a user has read a timeline, by user and timeline.
-	marks sorter.Sorter
 }
 
 // Run imports a sorted stage, and adds to its counts. A message or timeline that the cluster refuses does not stop the
@@ -66,14 +59,11 @@ func (m *Move) Run(ctx context.Context, c *client.Client, stage *staging.Stage) 
 		err = run.timelines(ctx)
 	}
 	if err == nil {
-		err = run.markRead(ctx)
-	}
-	if err == nil {
 		err = importDialogs(ctx, run.past, &stage.Dialogs, &run.summary)
 	}
 	run.summary.Kept = run.past.kept
 	run.summary.Elapsed = time.Since(begin)
-	return run.summary, errors.Join(err, run.marks.Close())
+	return run.summary, err
 }
 
 // timelines hands each timeline to a goroutine, in batches of one kind that fit into one call.
@@ -134,49 +124,4 @@ func (m *mover) count(change func()) {
 
 func (m *mover) remark(what string, n int) {
 	m.count(func() { m.stage.Remarks.Add(what, n) })
-}
-
-// noteRead remembers a read mark for markRead.
-func (m *mover) noteRead(user tidemark.Principal, timeline tidemark.TimelineID, seq tidemark.SeqID) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.marks.Add([]byte(string(user)+"\x00"+string(timeline)), binary.BigEndian.AppendUint64(nil, uint64(seq)))
-}
-
-// markRead sets the read marks by user, because one call takes one reader and many timelines.
-func (m *mover) markRead(ctx context.Context) error {
-	if err := m.marks.Sort(ctx); err != nil {
-		return err
-	}
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(moveCalls)
-	var reader tidemark.ReaderID
-	var items []client.AckItem
-	send := func(reader tidemark.ReaderID, items []client.AckItem) {
-		group.Go(func() error {
-			if _, err := m.c.Ack(ctx, reader, items...); err != nil {
-				return fmt.Errorf("mark the history as read by %s: %w", reader, err)
-			}
-			m.Progress(0)
-			return nil
-		})
-	}
-	err := m.marks.Each(ctx, func(key, value []byte) error {
-		user, timeline, _ := bytes.Cut(key, []byte{0})
-		if len(items) > 0 && (string(user) != string(reader) || len(items) == tidemark.MaxAckItems) {
-			send(reader, items)
-			items = nil
-		}
-		reader = tidemark.ReaderID(user)
-		seq := tidemark.SeqID(binary.BigEndian.Uint64(value))
-		items = append(items, client.AckItem{Timeline: tidemark.TimelineID(timeline), Read: seq})
-		return ctx.Err()
-	})
-	if len(items) > 0 {
-		send(reader, items)
-	}
-	if failed := group.Wait(); failed != nil {
-		return failed
-	}
-	return err
 }

@@ -85,7 +85,7 @@ func (t *movedTimeline) dismissStrangers(ctx context.Context) error {
 	if err := m.load(ctx); err != nil {
 		return err
 	}
-	// Earlier releases have recorded no version, so the messages must show that the timeline is theirs.
+	// The timeline may have no record of its source, so its messages must show that it is that of the files.
 	proven := t.was.shared || t.emptied
 	m.ours = m.ours || m.complete && proven
 	why := ""

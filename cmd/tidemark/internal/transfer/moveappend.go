@@ -61,11 +61,7 @@ func (t *movedTimeline) appendEntries(
 				return nil, err
 			}
 			if draft, sends := draftOf(e, to, t.past.leaveOut); sends {
-				timed, err := t.past.appendable(ctx, &draft)
-				if err != nil {
-					return nil, err
-				}
-				drafts = append(drafts, timed)
+				drafts = append(drafts, appendable(&draft))
 				sent = append(sent, e)
 			}
 		}

@@ -276,9 +276,6 @@ func (t *movedTimeline) importCall(ctx context.Context, call *numbered) error {
 	for i, e := range entries {
 		t.extended = t.extended || e.Kind == staging.Message
 		t.accept(e, spot{seq: messages[i].SeqID}, i < imported.Duplicates)
-		if err := t.noteReply(tidemark.TagsOf(messages[i].Attributes).Thread, messages[i].SeqID); err != nil {
-			return err
-		}
 	}
 	return nil
 }

@@ -44,15 +44,6 @@ func TestUpdateMarksPastARedaction(t *testing.T) {
 	s.unread(0)
 }
 
-func TestUpdateMarksThreadsBelowLevel20(t *testing.T) {
-	t.Parallel()
-	s := newSite(t)
-	s.withoutTerms = true
-	s.imports(keeping, posts(), 3, 0)
-	s.imports(updating, withOneMoreReply(posts()), 1, 0)
-	s.unread(0)
-}
-
 func TestUpdateMarksAFollowedThread(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

@@ -134,10 +134,6 @@ func (t *movedTimeline) writeReceipt(ctx context.Context) error {
 	if t.source == "" || !t.keepsTimes || !t.mirrors() {
 		return nil
 	}
-	// Below feature level 20 the marks are still to come, and tags may be missing.
-	if complete, err := t.past.knowsTerms(ctx); !complete || err != nil {
-		return err
-	}
 	if t.tally.count < minSealed {
 		t.tally = tally{members: t.tally.members}
 	}

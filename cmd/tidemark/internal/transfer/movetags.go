@@ -3,39 +3,13 @@ package transfer
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 )
-
-// replyMemory is that of the sorter with the replies of one timeline.
-const replyMemory = 1 << 20
-
-// admitTags takes the tags and reactions of another system out of a batch, if the cluster cannot index them.
-func (t *movedTimeline) admitTags(ctx context.Context, batch []*staging.Entry) error {
-	for _, e := range batch {
-		if e.Tagging.None() && len(e.Reactions) == 0 {
-			continue
-		}
-		if err := t.past.needTags(ctx, t.id); !errors.Is(err, tidemark.ErrUpgradeIncomplete) || e.HasOwnTags() {
-			return err
-		}
-		t.past.warnf("the cluster is below feature level 19, so threads, mentions and reactions get no tags; " +
-			"after its upgrade, --update adds them to a history that has kept its times")
-		t.count(func() { t.stage.LeftOut.Add("reactions, which need feature level 19", len(e.Reactions)) })
-		if !e.Tagging.None() {
-			t.past.leaveOut("tags of messages, which need feature level 19")
-		}
-		e.Tagging = exchange.Tagging{}
-		e.Reactions = nil
-	}
-	return nil
-}
 
 // draftOf is retag for an entry. Tags that the import has made leave room for staging.SourceTime.
 func draftOf(e *staging.Entry, to tidemark.SeqID, leaveOut func(string)) (d tidemark.Draft, sends bool) {
@@ -71,9 +45,6 @@ func (t *movedTimeline) wanted(
 	}
 	d, _ = draftOf(e, thread, t.past.leaveOut)
 	wants, _ := d.Tags()
-	if err == nil {
-		err = t.noteReply(wants.Thread, held.SeqID)
-	}
 	if e.Words != "" { // A tag that a reader no longer makes of the same text is no reason for an edit.
 		lacks := func(tag string) bool { return !has.Has(tag) }
 		return d, !slices.ContainsFunc(slices.Collect(wants.All()), lacks), err

@@ -15,7 +15,6 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
-	"tidemark/internal/api/reasons"
 	"tidemark/internal/exchange/chats"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/staging/stagingtest"
@@ -30,17 +29,27 @@ const room = "t/c"
 type site struct {
 	*testing.T
 	c *client.Client
-	// old makes the node seem to know no tags. Imports then write what earlier releases have written.
-	old atomic.Bool
-	// stranger is a user whose threads the caller may not list. A node says so before it looks at the feature level.
-	stranger string
+	// untagged takes the tags out of imported messages, which stored histories may lack.
+	untagged atomic.Bool
 	// writes counts down with each call that adds messages. The call that reaches 0 first runs interrupt.
 	writes    atomic.Int64
 	interrupt func() error
 	users     staging.Users
 	calls     atomic.Int64
-	// withoutTerms makes the node seem to have feature level 19.
-	withoutTerms bool
+}
+
+func untag(request any) {
+	switch r := request.(type) {
+	case *pb.ImportRequest:
+		for _, m := range r.GetItems() {
+			delete(m.Attributes, tidemark.TagsAttribute)
+			m.ThreadSeqId = 0
+		}
+	case *pb.AppendBatchRequest:
+		for _, m := range r.GetItems() {
+			delete(m.Attributes, tidemark.TagsAttribute)
+		}
+	}
 }
 
 func newSite(t *testing.T) *site {
@@ -48,17 +57,10 @@ func newSite(t *testing.T) *site {
 	intercept := func(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 		next grpc.UnaryInvoker, options ...grpc.CallOption) error {
 		s.calls.Add(1)
-		if _, lists := request.(*pb.ListThreadsRequest); lists && s.withoutTerms {
-			return status.Error(codes.Unimplemented, "unknown method")
-		}
-		if r, lists := request.(*pb.ListThreadsRequest); lists && s.stranger != "" && r.GetUser() == s.stranger {
-			return reasons.StatusOf(tidemark.ErrPermissionDenied, nil).Err()
+		if s.untagged.Load() {
+			untag(request)
 		}
 		switch request.(type) {
-		case *pb.CountTagsRequest, *pb.ListThreadsRequest:
-			if s.old.Load() {
-				return status.Error(codes.Unimplemented, "unknown method")
-			}
 		case *pb.ImportRequest, *pb.AppendBatchRequest:
 			if s.writes.Add(-1) == 0 {
 				if err := s.interrupt(); err != nil {
@@ -218,9 +220,9 @@ func TestMovedTagsYieldToTheCluster(t *testing.T) {
 func TestMoveOverAHistoryWithoutTags(t *testing.T) {
 	withAndWithoutTimes(t, func(s *site, run transfer.Move) {
 		file := posts("ann +1", "bob +1", "dee +1", "eve +1")
-		s.old.Store(true)
-		s.imports(run, file, 3, 0, "below feature level 19", "reactions, which need feature level 19:4")
-		s.old.Store(false)
+		s.untagged.Store(true)
+		s.imports(run, posts(), 3, 0)
+		s.untagged.Store(false)
 		s.react("bob#phone", 1, "👍", true)
 		s.react("dee", 2, "x", false)
 		s.must(s.c.Redact(s.Context(), room, s.react("dee", 1, "👍", false)))

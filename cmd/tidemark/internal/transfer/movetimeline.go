@@ -11,7 +11,6 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/exchange/sorter"
 	"tidemark/internal/exchange/staging"
 )
 
@@ -57,8 +56,7 @@ type movedTimeline struct {
 	reacted []*staging.Entry
 	// withdrawals are by user, and nil until they are needed.
 	withdrawals map[string]*withdrawals
-	// replies has those of the stage by their roots. caughtUp has the users whose joins have marked them as read.
-	replies  sorter.Sorter
+	// caughtUp has the users whose joins have marked them as read.
 	caughtUp map[tidemark.Principal]bool
 
 	// tally has the entries so far, and outstanding counts their messages that the timeline has not got.
@@ -84,7 +82,7 @@ var errOtherNames = errors.New("its senders have other names than in the files, 
 
 // run returns only the errors that end the whole import.
 func (t *movedTimeline) run(ctx context.Context, batches <-chan []*staging.Entry) error {
-	err := errors.Join(t.importAll(ctx, batches), t.replies.Close())
+	err := t.importAll(ctx, batches)
 	if err == nil {
 		return nil
 	}
@@ -113,7 +111,6 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	t.membership = membership{past: t.past, id: t.id}
 	t.spots = newLocator(t.past, t.id)
 	t.keepsTimes = t.KeepTimes
-	t.replies.Memory = replyMemory
 	t.caughtUp = map[tidemark.Principal]bool{}
 	t.was = t.compared[t.id]
 	t.spots.placeholders = t.was.placeholders
@@ -202,9 +199,6 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	defer t.Progress(len(batch))
 	batch, err := t.withoutExpired(ctx, t.withoutOldPlaceholders(batch))
 	if err != nil {
-		return err
-	}
-	if err := t.admitTags(ctx, batch); err != nil {
 		return err
 	}
 	var senders []string
@@ -342,12 +336,8 @@ func (t *movedTimeline) rejectForeign(e *staging.Entry, err error) {
 func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) error {
 	change := t.change
 	t.change = tidemark.ParticipantChange{}
-	marksThreads, err := t.past.indexesTags(ctx, t.id)
-	if err != nil {
-		return err
-	}
 	for _, e := range batch {
-		e.Join.MarkRead = marksThreads && t.marksRead()
+		e.Join.MarkRead = t.marksRead()
 		change.Add = append(change.Add, e.Join)
 	}
 	if t.members += len(batch); t.members > tidemark.MaxRecipients && !t.fanOutGiven {

@@ -60,7 +60,7 @@ func (t *movedTimeline) compare(ctx context.Context, e *staging.Entry, held *cli
 	sameWords := e.HasWordsOf(held.Payload, held.Attributes)
 	switch {
 	case revised:
-	// Earlier releases have found no sender for some messages.
+	// A message that was imported without a sender is the same one if its words are.
 	case held.Sender != e.Sender && (held.Sender != "" || !sameWords):
 		t.otherNames = true
 		t.spots.disown(e.ID)

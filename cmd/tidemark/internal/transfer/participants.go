@@ -21,7 +21,7 @@ func (e *Export) participants(
 	}
 	// A conversation that all have left stays one, or a frontend would show it to anybody.
 	settings, err := c.Conversation(ctx, head.ID, client.Session())
-	if isTooOld(err) || (err == nil && settings.Version == 0) {
+	if err == nil && settings.Version == 0 {
 		return 0, nil
 	} else if err != nil {
 		return 0, err

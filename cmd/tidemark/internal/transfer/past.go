@@ -66,7 +66,7 @@ func (k *Kept) add(other Kept) {
 
 // before is a timeline as an import first saw it.
 type before struct {
-	// known is false if the caller may not read the timeline, or the node is too old to tell.
+	// known is false if the caller may not read the timeline.
 	known, deleted bool
 	first, last    tidemark.SeqID
 	// exists is also true of a timeline that has only attributes.
@@ -92,11 +92,7 @@ type past struct {
 	blind map[bool]bool
 	// archived is nil until the cluster was asked whether it has archived messages.
 	archived *bool
-	// tags is nil until the cluster was asked whether it indexes them.
-	tags *bool
-	// terms is nil until the cluster was asked whether it has timers.
-	terms *bool
-	kept  Kept
+	kept     Kept
 }
 
 func newPast(c *client.Client, overrule bool, progress func()) *past {
@@ -151,7 +147,7 @@ func (p *past) askForErasure(ctx context.Context, user string) error {
 	case errors.Is(err, tidemark.ErrPermissionDenied) && p.salvaging:
 		return fmt.Errorf("look for an erasure of %s: %w; grant that, or import erased users too with --overrule",
 			user, err)
-	case err != nil && !errors.Is(err, tidemark.ErrPermissionDenied) && !isTooOld(err):
+	case err != nil && !errors.Is(err, tidemark.ErrPermissionDenied):
 		return fmt.Errorf("look for an erasure of %s: %w", user, err)
 	}
 	p.progress()

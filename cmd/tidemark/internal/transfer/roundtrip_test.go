@@ -65,9 +65,6 @@ func TestTagsTravelWithAnExport(t *testing.T) {
 	for way, orphan := range map[string]string{"history": " thread/1", "plain": "", "kept": "", "appended": ""} {
 		t.Run(way, func(t *testing.T) {
 			s := newSite(t)
-			s.old.Store(true)
-			wantTexts(t, s.load(way, file), "0 new", "need feature level 19")
-			s.old.Store(false)
 			got, root := s.load(way, file), tidemark.SeqID(2)
 			if way != "history" {
 				wantTexts(t, got, "7 new", "join the main line:1", "or was recalled:1")

@@ -10,7 +10,6 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/fsm"
 	"tidemark/internal/api/settings"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -85,10 +84,6 @@ func TestEachSettingReachesTheStoreAndSurvivesAnExport(t *testing.T) {
 
 func TestEachSettingHasOneRow(t *testing.T) {
 	t.Parallel()
-	levels := map[uint32]uint32{
-		settings.LevelParticipants: fsm.LevelParticipants, settings.LevelDialogs: fsm.LevelDialogs,
-		settings.LevelTags: fsm.LevelTags, settings.LevelTerms: fsm.LevelTerms,
-	}
 	inAPI := new(pb.SetParticipantsRequest).ProtoReflect().Descriptor().Fields()
 	for _, one := range eachSetting(t) {
 		rows := slices.Collect(settings.Named(&one.change))
@@ -100,9 +95,6 @@ func TestEachSettingHasOneRow(t *testing.T) {
 		field := inAPI.ByName(protoreflect.Name(row.Field))
 		if field == nil || !field.HasPresence() || !strings.EqualFold(field.JSONName(), one.field) {
 			t.Errorf("%s is not the optional field %s of the API", one.field, row.Field)
-		}
-		if levels[row.Level] != row.Level {
-			t.Errorf("%s has the level %d, and the state machine says %d", one.field, row.Level, levels[row.Level])
 		}
 	}
 }

@@ -40,7 +40,7 @@ func (t *movedTimeline) checkSource(ctx context.Context, batch []*staging.Entry)
 	case t.source == "" && (len(batch) == 0 || batch[0].Kind != staging.Message):
 		return nil // Members and settings come from the operator, and membership admits no third one.
 	}
-	// Earlier versions have recorded no source.
+	// The timeline has no record of its source.
 	users, strangers := 0, 0
 	if t.source != "" && t.found.Participants > 0 {
 		for p, err := range t.c.Participants(ctx, t.id) {

@@ -3,13 +3,9 @@ package transfer
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"time"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"tidemark"
 	"tidemark/client"
@@ -29,57 +25,14 @@ func exportTimer(lines *spool, head *client.Timeline) error {
 	return lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: &exchange.Conversation{Timer: &seconds}})
 }
 
-// knowsTerms reports whether the cluster has the feature level of timers and collapsed threads.
-func (p *past) knowsTerms(ctx context.Context) (bool, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.terms == nil {
-		switch err := probeTerms(ctx, p.c); {
-		case isTooOld(err):
-			p.terms = new(false)
-		case err == nil:
-			p.terms = new(true)
-		default:
-			return false, err
-		}
-	}
-	return *p.terms, nil
-}
-
-// isTooOld reports whether the cluster does not know a call.
-func isTooOld(err error) bool {
-	return errors.Is(err, tidemark.ErrUpgradeIncomplete) || status.Code(err) == codes.Unimplemented
-}
-
-// probeTerms makes a call that needs that level. A refusal says nothing of it, but anybody may list its own threads.
-func probeTerms(ctx context.Context, c *client.Client) error {
-	if _, err := c.ListThreads(ctx, "tidemark.import", ""); !errors.Is(err, tidemark.ErrPermissionDenied) {
-		return err
-	}
-	caller, err := c.Access().WhoAmI(ctx)
-	if err == nil {
-		_, err = c.ListThreads(ctx, tidemark.Principal(caller.GetPrincipal()), "")
-	}
-	return err
-}
-
-// needTerms returns an error unless knowsTerms. An earlier release would store a timer, and never obey it.
-func (p *past) needTerms(ctx context.Context, id tidemark.TimelineID) error {
-	if knows, err := p.knowsTerms(ctx); knows || err != nil {
-		return err
-	}
-	return fmt.Errorf("%w: the timers, settings or dialogs of %s need feature level 20; "+
-		"upgrade all nodes, and repeat the import", tidemark.ErrUpgradeIncomplete, id)
-}
-
 // appendable returns a draft that keeps its expiry, or lasts whatever timer its timeline has.
-func (p *past) appendable(ctx context.Context, d *tidemark.Draft) (draft client.Draft, err error) {
-	draft = clientDraft(d)
+func appendable(d *tidemark.Draft) client.Draft {
+	draft := clientDraft(d)
 	draft.Timer = d.Timer
 	if d.Timer.At == 0 && d.Timeline.HasDialogs() {
-		draft.Timer.Given, err = p.knowsTerms(ctx)
+		draft.Timer.Given = true
 	}
-	return draft, err
+	return draft
 }
 
 // expiryOf returns the value for client.Message.ExpiresAt.
@@ -128,9 +81,6 @@ func withoutText(m *tidemark.Message) {
 func (p *past) setTimer(ctx context.Context, id tidemark.TimelineID, timer time.Duration) error {
 	if timer == 0 {
 		return nil
-	}
-	if err := p.needTerms(ctx, id); err != nil {
-		return err
 	}
 	if err := p.lookAt(ctx, id); err != nil {
 		return err

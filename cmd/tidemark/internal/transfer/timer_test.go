@@ -56,9 +56,6 @@ func TestMessagesKeepTheirExpiryWhateverTheTimer(t *testing.T) {
 	file := lineOf(1, "lasting", "") + secret + lineOf(3, "late", `,"expires_at":"2020-01-02T00:00:00Z"`) +
 		`{"timeline":"t/c","conversation":{"timer":"60"}}`
 	eachWay(t, func(s *site, way string) {
-		s.old.Store(true)
-		wantTexts(s.T, s.load(way, secret), "0 new", "need feature level 20")
-		s.old.Store(false)
 		s.must(s.c.SetTimer(s.Context(), room, time.Hour))
 		wantTexts(s.T, s.load(way, file), "", "0 rejected, <nil>", "does not get the timer")
 		wantTexts(s.T, s.load(way, file), "0 new, 0 reactions, 0 rejected, <nil>")
@@ -69,21 +66,6 @@ func TestMessagesKeepTheirExpiryWhateverTheTimer(t *testing.T) {
 		}
 		s.shows("lasting; secret")
 	})
-}
-
-func TestOlderNodesGetNoTimer(t *testing.T) {
-	t.Parallel()
-	s := newSite(t)
-	s.must(s.c.SetTimer(s.Context(), room, time.Hour))
-	s.old.Store(true)
-	for i, stranger := range []string{"", "tidemark.import"} {
-		s.stranger = stranger
-		id := fmt.Sprint("plain", i)
-		wantTexts(t, s.load("plain", lineOf(i+1, id, "")), "1 new")
-		if s.message(tidemark.MessageID(id)).ExpiresAt.IsZero() {
-			t.Errorf("append %d had timer_seconds, which an older node refuses", i)
-		}
-	}
 }
 
 func TestAMessageThatExpiresDuringItsExportDoesNotStayUnread(t *testing.T) {

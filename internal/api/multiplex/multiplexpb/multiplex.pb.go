@@ -88,7 +88,7 @@ type Call struct {
 	Request []byte `protobuf:"bytes,5,opt,name=request,proto3" json:"request,omitempty"`
 	// 0 leaves the time limit to the node.
 	TimeoutMicros uint64 `protobuf:"varint,6,opt,name=timeout_micros,json=timeoutMicros,proto3" json:"timeout_micros,omitempty"`
-	// Stands for the header tidemark-if-history-of-bin. This field and those below need MultiplexResponse.extended.
+	// Stands for the header tidemark-if-history-of-bin.
 	IfHistoryOf []byte `protobuf:"bytes,7,opt,name=if_history_of,json=ifHistoryOf,proto3" json:"if_history_of,omitempty"`
 	// Stands for the header that accepts withheld messages.
 	AcceptWithheld bool `protobuf:"varint,8,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
@@ -194,7 +194,8 @@ func (x *Call) GetLean() bool {
 type MultiplexResponse struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Answers []*Answer              `protobuf:"bytes,1,rep,name=answers,proto3" json:"answers,omitempty"`
-	// Set in the first response by a node that knows Reads, and the fields 7 to 9 of Call.
+	// True in the first response. A gateway at feature level 21 waits for it before it uses Reads, or the fields 7 to 9
+	// of Call.
 	Extended      bool `protobuf:"varint,2,opt,name=extended,proto3" json:"extended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -51,7 +51,7 @@ func (p *population) block(ctx context.Context, sdk *client.Client, progress fun
 
 // listBlocks asks for the user's blocks if a sync has shown another version.
 func (p *phone) listBlocks() {
-	if !p.terms || p.blocksListed >= p.blocksVersion || p.link.busy[listingBlocks] {
+	if p.blocksListed >= p.blocksVersion || p.link.busy[listingBlocks] {
 		return
 	}
 	p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_ListBlocks{ListBlocks: &pb.ListBlocksRequest{User: p.name}}},

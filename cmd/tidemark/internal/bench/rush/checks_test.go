@@ -46,7 +46,7 @@ func TestARunFailsUnlessEachMessageArrivesOnceAndInOrder(t *testing.T) {
 		}, ") again"},
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
-			w := newWorld(t, newServers, 0)
+			w := newWorld(t, byVersion2, 0)
 			lightApp(w)
 			var held entries
 			w.tap.set(func(f *pb.GatewayFrame) []*pb.GatewayFrame {
@@ -68,9 +68,9 @@ func TestARunFailsUnlessEachMessageArrivesOnceAndInOrder(t *testing.T) {
 }
 
 func TestAPhoneRetriesWhatIsRefusedForNow(t *testing.T) {
-	for _, servers := range []string{newServers, releasedServers} {
-		bubble.Subtest(t, servers, func(t *testing.T) {
-			w := newWorld(t, servers, 1)
+	for _, protocol := range []string{byVersion2, byVersion1} {
+		bubble.Subtest(t, protocol, func(t *testing.T) {
+			w := newWorld(t, protocol, 1)
 			lightApp(w)
 			refusals, problem := 0, &pb.Problem{Title: "OVERLOADED", Status: 503, RetryAfterMillis: new(uint32(300))}
 			w.tap.set(func(f *pb.GatewayFrame) []*pb.GatewayFrame {
@@ -115,7 +115,7 @@ func TestARunFailsWithAWrongEchoOrWithoutAConfirmation(t *testing.T) {
 		},
 	} {
 		bubble.Subtest(t, want, func(t *testing.T) {
-			w := newWorld(t, newServers, 0)
+			w := newWorld(t, byVersion2, 0)
 			lightApp(w)
 			w.tap.set(func(f *pb.GatewayFrame) []*pb.GatewayFrame {
 				change(f)
@@ -131,7 +131,7 @@ func TestARunFailsWithAWrongEchoOrWithoutAConfirmation(t *testing.T) {
 
 func TestTicksCountUntilTheSenderSeesThem(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newWorld(t, newServers, 0)
+		w := newWorld(t, byVersion2, 0)
 		lightApp(w).open(0)
 		counted := newTally(time.Second)
 		for _, id := range []string{"read later", "read at once"} {

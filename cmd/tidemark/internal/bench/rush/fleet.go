@@ -200,8 +200,8 @@ func (t *traffic) sent(f *pb.DeviceFrame) {
 func (t *traffic) received(parts []*pb.GatewayFrame) {
 	t.framesDown.Add(1)
 	for _, f := range parts {
-		// A newer gateway may have more fields. An older cluster is no sign of overload.
-		if field := f.ProtoReflect().WhichOneof(frameFields); field != nil && !isTooOld(f.GetProblem()) {
+		// A newer gateway may have more fields.
+		if field := f.ProtoReflect().WhichOneof(frameFields); field != nil {
 			t.frames[field.Number()].Add(1)
 		}
 	}

@@ -31,7 +31,6 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 		t := p.thread(news.Head.GetTimeline())
 		if t.announce(news.Head.GetSeqId()); t == p.inbox {
 			l.streamed = news.Head.GetSeqId()
-			l.listed = l.listed && l.dialogs
 		}
 	case *pb.GatewayFrame_CaughtUp:
 		t := p.thread(news.CaughtUp.GetTimeline())
@@ -47,7 +46,7 @@ func (p *phone) receive(f *pb.GatewayFrame, now time.Time) {
 			p.pause(news.Ended, now)
 		}
 	case *pb.GatewayFrame_DialogsChanged:
-		p.takeDialogsChanged(news.DialogsChanged, now)
+		p.takeDialogsChanged(news.DialogsChanged)
 	case *pb.GatewayFrame_Confirmed:
 		p.takeConfirmed(news.Confirmed)
 	case *pb.GatewayFrame_ReportFailed:

@@ -40,8 +40,6 @@ type link struct {
 	reporting
 	// mergesReceipts is that of the welcome.
 	mergesReceipts bool
-	// tags says that the gateway knows them, and that the cluster has not said otherwise.
-	tags bool
 	// waiting has the requests without an answer, the oldest first, and busy their kinds.
 	waiting []question
 	busy    [kinds]bool
@@ -140,9 +138,8 @@ func (p *phone) connect() error {
 // beginAfter begins a connection of version 1.
 func (p *phone) beginAfter(l *link, welcome *pb.Welcome, now time.Time) {
 	p.link = l
-	p.terms = false // version 1 stands for released apps
-	p.beginListing(welcome.GetKnowsDialogs())
-	p.beginScreens(welcome.GetKnowsTags())
+	p.beginListing()
+	p.beginScreens()
 	l.welcomed(welcome, now)
 	l.watchDue = p.onScreen != nil
 	l.readersDue = p.onScreen != nil
@@ -151,8 +148,8 @@ func (p *phone) beginAfter(l *link, welcome *pb.Welcome, now time.Time) {
 // beginWith begins a connection of version 2, whose first requests go with the hello.
 func (p *phone) beginWith(l *link, hello *pb.DeviceFrame, silence *time.Timer, now time.Time) {
 	p.link = l
-	p.beginListing(true)
-	p.beginScreens(true)
+	p.beginListing()
+	p.beginScreens()
 	l.pingedAt = now // the first ping follows the welcome
 	hello.GetHello().AnnounceLarge = true
 	p.ask(hello, question{kind: renewing, answered: func(f *pb.GatewayFrame) {
@@ -300,10 +297,6 @@ func (p *phone) answer(f *pb.GatewayFrame, now time.Time) {
 		if p.failingSince = (time.Time{}); q.answered != nil {
 			q.answered(f)
 		}
-	case q.kind == counting && isTooOld(f.GetProblem()) && (l.dialogs || !l.retryAt.IsZero()):
-		p.fallBack(now)
-	case q.kind == showing && isTooOld(f.GetProblem()):
-		l.tags = false
 	case q.kind == signalling: // a signal may be lost
 		p.refused(f.GetProblem())
 	default:

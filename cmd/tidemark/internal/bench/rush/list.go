@@ -1,7 +1,6 @@
 package rush
 
 import (
-	"net/http"
 	"time"
 
 	pb "tidemark/rpc/tidemarkv1"
@@ -9,16 +8,13 @@ import (
 
 // These are the times and bounds of package device.
 const (
-	syncGap, dialogsRetry     = 200 * time.Millisecond, time.Minute
+	syncGap                   = 200 * time.Millisecond
 	greetingBytes, fewEntries = 32 << 10, 64
-	listPage, listBytes       = 400, 256 << 10
+	listBytes                 = 256 << 10
 )
 
 // listing is what a connection knows of the list of conversations.
 type listing struct {
-	// dialogs says that the list comes by sync_dialogs. Otherwise the phone tries that at retryAt, unless it is zero.
-	dialogs bool
-	retryAt time.Time
 	// resumes says that a sync is the first request, and inboxAsked that the phone has asked where the inbox ends
 	// since the last sync.
 	resumes, inboxAsked bool
@@ -30,12 +26,9 @@ type listing struct {
 	syncAt  time.Time
 }
 
-// beginListing decides how the list comes. A phone that has been connected before asks for its state first.
-func (p *phone) beginListing(dialogs bool) {
-	if !dialogs {
-		p.syncToken = ""
-	}
-	p.link.listing = listing{dialogs: dialogs, resumes: dialogs && p.history != nil && !p.link.greeted}
+// beginListing has a phone that has been connected before ask for its state first.
+func (p *phone) beginListing() {
+	p.link.listing = listing{resumes: p.history != nil && !p.link.greeted}
 }
 
 // askFirst sends the request whose answer all others wait for.
@@ -59,10 +52,6 @@ func (p *phone) list(now time.Time) {
 	l := p.link
 	switch complete := l.listed && l.pageToken == ""; {
 	case !l.live || l.busy[counting]:
-	case !l.dialogs && !complete:
-		p.listCursors()
-	case !l.dialogs:
-		p.probeDialogs(now)
 	case complete && !l.changed || p.inbox.announced > p.inbox.complete:
 	case p.syncToken == "" && !l.inboxAsked:
 		p.askFirst(now)
@@ -98,7 +87,6 @@ func (p *phone) syncDialogs(maxBytes uint32, now time.Time) {
 func (p *phone) takeSync(f *pb.GatewayFrame) {
 	l, page := p.link, f.GetSyncDialogs()
 	l.resumes = false
-	p.terms = l.version2 && page.BlocksVersion != nil
 	p.blocksVersion = page.GetBlocksVersion()
 	if page.GetFromStart() {
 		p.syncToken = ""
@@ -133,47 +121,8 @@ func (p *phone) isAheadOfInbox(page *pb.SyncDialogsResponse) bool {
 	return page.GetFromStart() || page.GetHasMore() || !p.link.live && behind > fewEntries
 }
 
-// isTooOld reports whether a problem, which may be nil, says that the cluster is older than its gateway.
-func isTooOld(problem *pb.Problem) bool {
-	return problem.GetTitle() == "UPGRADE_INCOMPLETE" || problem.GetStatus() == http.StatusNotImplemented
-}
-
-func (p *phone) fallBack(now time.Time) {
-	if p.link.dialogs {
-		p.beginListing(false)
-		p.link.retryAt = now.Add(dialogsRetry)
-	}
-}
-
-// probeDialogs asks now and then whether the cluster has got dialogs.
-func (p *phone) probeDialogs(now time.Time) {
-	if l := p.link; !l.retryAt.IsZero() && l.isDue(l.retryAt, now) {
-		l.retryAt = now.Add(dialogsRetry)
-		p.ask(syncRequest(&pb.SyncDialogsRequest{User: p.name, MaxBytes: 1}),
-			question{kind: counting, answered: func(*pb.GatewayFrame) { p.beginListing(true) }})
-	}
-}
-
-func (p *phone) takeDialogsChanged(news *pb.DialogsChanged, now time.Time) {
+func (p *phone) takeDialogsChanged(news *pb.DialogsChanged) {
 	l := p.link
 	l.changed = true
 	l.watchDue = l.watchDue || news.GetAccess() && p.onScreen != nil && !l.version2
-	if !l.retryAt.IsZero() {
-		l.retryAt = now
-	}
-}
-
-func (p *phone) listCursors() {
-	l := p.link
-	request := cursorsRequest(p.name, true)
-	request.GetListCursors().PageSize = listPage
-	request.GetListCursors().PageToken = l.pageToken
-	l.listed = true
-	l.pageToken = ""
-	p.ask(request, question{kind: counting, failed: func() { l.listed = false }, answered: func(f *pb.GatewayFrame) {
-		p.takeCursors(f)
-		if l.pageToken = f.GetListCursors().GetNextPageToken(); l.pageToken == "" {
-			p.endList()
-		}
-	}})
 }

@@ -37,9 +37,7 @@ type phone struct {
 	// syncToken is that of the last sync of the dialogs, or empty. It outlasts a start of the app.
 	syncToken string
 	history   *pb.History
-	// terms says that the last sync has shown servers with timers and blocks. It has named blocksVersion, and the phone
-	// has the list of blocksListed.
-	terms                       bool
+	// The last sync has named blocksVersion, and the phone has the list of blocksListed.
 	blocksVersion, blocksListed uint64
 	// unticked has the direct messages on the screen that do not show each tick yet.
 	unticked [ticks][]*message

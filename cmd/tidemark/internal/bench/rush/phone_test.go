@@ -37,7 +37,7 @@ type world struct {
 	tap *tap
 }
 
-func newWorld(t *testing.T, servers string, reads float64) *world {
+func newWorld(t *testing.T, protocol string, reads float64) *world {
 	p := &population{
 		Shape:      Shape{Users: 2, Online: 2, History: testHistory, Reads: reads},
 		userPrefix: "u", timelinePrefix: "conv/",
@@ -64,7 +64,7 @@ func newWorld(t *testing.T, servers string, reads float64) *world {
 		handler.Close()
 	})
 	web := &http.Client{Transport: &http.Transport{DialContext: bubble.Dialer(t)}}
-	w := &world{fleet: newFleet(t.Context(), p, must.Get(Issuer{}.signer())), t: t, sdk: sdk, tap: &tap{servers: servers}}
+	w := &world{fleet: newFleet(t.Context(), p, must.Get(Issuer{}.signer())), t: t, sdk: sdk, tap: &tap{protocol: protocol}}
 	direct := device.WebSocket(web, "http://"+listener.Addr().String())
 	if !w.tap.version2() {
 		direct = direct.Version1()
@@ -89,33 +89,13 @@ type tap struct {
 	requests []string
 	// change returns what arrives in place of a frame; may be nil.
 	change func(*pb.GatewayFrame) []*pb.GatewayFrame
-	// servers makes the frames those of older servers.
-	servers string
+	// protocol is the version that the device speaks.
+	protocol string
 }
 
-const (
-	newServers = "new servers"
-	// These speak only version 1 of the protocol.
-	releasedServers, oldGateway, oldCluster = "released servers", "an old gateway", "an old cluster"
-)
+const byVersion1, byVersion2 = "version 1", "version 2"
 
-func (t *tap) version2() bool { return t.servers == newServers }
-
-func (t *tap) age(f *pb.GatewayFrame) []*pb.GatewayFrame {
-	if !t.version2() && f.GetWelcome() != nil {
-		f.GetWelcome().KnowsTerms = false
-	}
-	switch {
-	case t.servers == oldGateway && f.GetWelcome() != nil:
-		f.GetWelcome().KnowsDialogs = false
-		f.GetWelcome().KnowsTags = false
-	case t.servers == oldCluster && (f.GetSyncDialogs() != nil || f.GetRead() != nil || f.GetCountTags() != nil):
-		f.Content = &pb.GatewayFrame_Problem{Problem: &pb.Problem{Title: "UPGRADE_INCOMPLETE", Status: 400}}
-	case t.servers == oldCluster && f.GetDialogsChanged() != nil:
-		return nil
-	}
-	return []*pb.GatewayFrame{f}
-}
+func (t *tap) version2() bool { return t.protocol == byVersion2 }
 
 func (t *tap) take() []string {
 	t.mu.Lock()
@@ -165,8 +145,8 @@ func (c *tapped) Receive(ctx context.Context) (*pb.GatewayFrame, error) {
 		}
 		c.mu.Lock()
 		for _, part := range partsOf(f) {
-			arriving := c.age(part)
-			if c.chosen && len(arriving) > 0 && c.change != nil {
+			arriving := []*pb.GatewayFrame{part}
+			if c.chosen && c.change != nil {
 				arriving = c.change(part)
 			}
 			parts = append(parts, arriving...)
@@ -349,22 +329,12 @@ func playDay(w *world, a app) []scene {
 			w.write(1, 0)
 		}},
 	}
-	switch w.tap.servers {
-	case newServers, releasedServers:
-		day = append(day, scene{name: "another device pins a conversation", play: func() {
-			pin := tidemark.DialogUpdate{Timeline: tidemark.TimelineID(w.timeline(2)), Pinned: new(true)}
-			must.Get(w.sdk.UpdateDialogs(w.ctx, "u0", pin))
-		}}, scene{name: "another device blocks strangers", play: func() {
-			must.Get(0, w.block(w.ctx, w.sdk, func(int) {}))
-		}})
-	case oldCluster:
-		day = append(day, scene{name: "the upgrade ends", play: func() {
-			w.tap.mu.Lock()
-			w.tap.servers = newServers
-			w.tap.mu.Unlock()
-			time.Sleep(dialogsRetry)
-		}})
-	}
+	day = append(day, scene{name: "another device pins a conversation", play: func() {
+		pin := tidemark.DialogUpdate{Timeline: tidemark.TimelineID(w.timeline(2)), Pinned: new(true)}
+		must.Get(w.sdk.UpdateDialogs(w.ctx, "u0", pin))
+	}}, scene{name: "another device blocks strangers", play: func() {
+		must.Get(0, w.block(w.ctx, w.sdk, func(int) {}))
+	}})
 	for i := range day {
 		day[i].play()
 		time.Sleep(1100 * time.Millisecond)
@@ -376,19 +346,19 @@ func playDay(w *world, a app) []scene {
 
 func TestPhonesSendWhatTheDeviceLayerSends(t *testing.T) {
 	for _, c := range []struct {
-		servers string
-		reads   float64
+		protocol string
+		reads    float64
 	}{
-		{newServers, 0}, {newServers, 1},
-		{releasedServers, 0}, {releasedServers, 1}, {oldGateway, 0}, {oldGateway, 1}, {oldCluster, 1},
+		{byVersion2, 0}, {byVersion2, 1},
+		{byVersion1, 0}, {byVersion1, 1},
 	} {
-		bubble.Subtest(t, fmt.Sprint(c.servers, ", reads=", c.reads), func(t *testing.T) {
-			w := newWorld(t, c.servers, c.reads)
+		bubble.Subtest(t, fmt.Sprint(c.protocol, ", reads=", c.reads), func(t *testing.T) {
+			w := newWorld(t, c.protocol, c.reads)
 			light := playDay(w, lightApp(w))
 			if err := w.settle(); err != nil {
 				t.Error(err)
 			}
-			w = newWorld(t, c.servers, c.reads)
+			w = newWorld(t, c.protocol, c.reads)
 			for i, want := range playDay(w, realApp(w)) {
 				if got := light[i].requests; !slices.Equal(got, want.requests) || len(got) == 0 {
 					t.Errorf("%s. A phone sends\n\t%s\nand the device layer\n\t%s",

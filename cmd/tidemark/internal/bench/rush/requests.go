@@ -182,13 +182,13 @@ func (p *phone) count() {
 
 // pull asks for what all threads lack, as soon as one of them has waited long enough.
 func (p *phone) pull(now time.Time) {
-	threads := p.needing(pulling, func(t *thread) bool { return p.pullsHistory(t) || t.announced > t.complete })
+	threads := p.needing(pulling, func(t *thread) bool { return t.announced > t.complete })
 	if !slices.ContainsFunc(threads, func(t *thread) bool {
 		quiet := quietBackground
 		if t == p.onScreen {
 			quiet = quietOnScreen
 		}
-		return p.pullsHistory(t) || p.link.isDue(t.holeSince.Add(quiet), now)
+		return p.link.isDue(t.holeSince.Add(quiet), now)
 	}) {
 		return
 	}
@@ -201,13 +201,8 @@ func (p *phone) pull(now time.Time) {
 		case p.inbox:
 			have.Priority = pb.SyncPriority_SYNC_PRIORITY_NORMAL
 		}
-		if p.pullsHistory(t) {
-			have.Only = append(have.Only, &pb.SeqInterval{First: t.wanted, Last: t.oldest - 1})
-		}
-		if t.announced > t.complete {
-			have.Only = append(have.Only, &pb.SeqInterval{First: t.complete + 1, Last: t.announced})
-		}
-		have.Start = &pb.SyncPosition_AfterSeqId{AfterSeqId: have.Only[0].GetFirst() - 1}
+		have.Only = []*pb.SeqInterval{{First: t.complete + 1, Last: t.announced}}
+		have.Start = &pb.SyncPosition_AfterSeqId{AfterSeqId: t.complete}
 		request.Have = append(request.Have, have)
 	}
 	p.ask(&pb.DeviceFrame{Request: &pb.DeviceFrame_Sync{Sync: request}},

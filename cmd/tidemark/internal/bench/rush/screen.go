@@ -3,8 +3,7 @@ package rush
 import pb "tidemark/rpc/tidemarkv1"
 
 // beginScreens follows a welcome. The counts of reactions and replies may have changed while there was no connection.
-func (p *phone) beginScreens(knowsTags bool) {
-	p.link.tags = knowsTags
+func (p *phone) beginScreens() {
 	for _, t := range p.threads {
 		t.summarized = t.complete + 1
 		t.unsummarized = 0
@@ -35,14 +34,8 @@ func (p *phone) openScreen() {
 	})
 }
 
-// pullsHistory reports whether a thread's older messages come by a sync, as they do from servers without tags.
-func (p *phone) pullsHistory(t *thread) bool { return t.wanted > 0 && !p.link.tags }
-
 // fillScreens asks for what opened conversations lack: older messages, and then the counts beside the stored ones.
 func (p *phone) fillScreens() {
-	if !p.link.tags {
-		return
-	}
 	switch threads := p.needing(showing, func(t *thread) bool { return t.wanted > 0 || t.unsummarized > 0 }); {
 	case threads == nil:
 	case threads[0].wanted > 0:
@@ -56,7 +49,7 @@ func (p *phone) readHistory(t *thread) {
 	request := &pb.ReadRequest{
 		Timeline: t.id, Reader: p.name, Start: &pb.ReadRequest_BeforeSeqId{BeforeSeqId: t.oldest},
 		Limit: uint32(t.oldest - t.wanted), WithoutReactions: true, WithSummaries: true, WithPreviousDigests: true,
-		WithoutExpired: p.terms,
+		WithoutExpired: true,
 	}
 	answered := func(f *pb.GatewayFrame) {
 		if page := f.GetRead(); page.GetLastSeqId() != t.oldest-1 {

@@ -413,10 +413,10 @@ func runExport(ctx context.Context, a *kit.App, run *transfer.Export, name strin
 	if run.Prefix == "" && name != exchange.Stdin && isTimeline(ctx, c, name) {
 		a.Warnf("the file %q has all timelines; to export only the timeline of that name, give --prefix %[1]s", name)
 	}
-	return errors.Join(err, printExported(a, summary))
+	return errors.Join(err, printExported(a, summary, run.Dialogs))
 }
 
-func printExported(a *kit.App, summary transfer.Exported) error {
+func printExported(a *kit.App, summary transfer.Exported, withDialogs bool) error {
 	// The messages may have gone to standard output, even with a file name such as /dev/stdout.
 	toErr := *a
 	toErr.Out = a.Err
@@ -429,7 +429,7 @@ func printExported(a *kit.App, summary transfer.Exported) error {
 		if summary.Dialogs > 0 {
 			t.Row("exported " + kit.Counted(summary.Dialogs, "dialog"))
 		}
-		if summary.WithoutDialogs {
+		if !withDialogs {
 			t.Row("left out: dialogs but for their mutes, cursors, recipient sets, blocks, " +
 				"attributes of timelines but for timers and lifetimes")
 		}

@@ -24,7 +24,6 @@ delete its dialogs, mutes, cursors and inboxes, for good. It needs the verb eras
 The tokens, keys and certificates that the user has now are revoked first.
 
 The cluster does the work, and continues if the command is interrupted. Run it again to wait for the end.
-Below feature level 18 the command does the work itself: it then needs admin, and searches all timelines.
 
 The text leaves the files within --erase-within, or at once with "tidemark erase". The user's name stays as
 the sender of its redacted messages, and in grants, revocations and the audit trail.

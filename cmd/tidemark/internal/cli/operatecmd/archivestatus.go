@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/client"
@@ -295,7 +293,6 @@ func (v archiveView) dueText(due time.Time) string {
 func warnOfGarbage(ctx context.Context, a *kit.App) uint64 {
 	view, err := viewArchive(ctx, a)
 	switch {
-	case status.Code(err) == codes.Unimplemented: // nodes of a release that has no archive
 	case err != nil:
 		a.Warnf("cannot tell whether an archive still has removed text; see `tidemark archive status`: %v", err)
 	case view.GetGarbageObjects() > 0:

@@ -8,7 +8,6 @@ import (
 	"os"
 	"time"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/durationpb"
@@ -96,13 +95,10 @@ func endSchedule(ctx context.Context, a *kit.App, name string) error {
 	if err := lookout.ValidateSchedule("--end-schedule", name); err != nil {
 		return &exit.UsageError{Err: err}
 	}
-	at, err := reportBackup(ctx, a,
+	_, err := reportBackup(ctx, a,
 		&tidemarkv1.ReportBackupRequest{Event: tidemarkv1.BackupEvent_BACKUP_EVENT_SCHEDULE_ENDED, Schedule: name})
 	if err != nil {
 		return err
-	}
-	if at == nil {
-		return errors.New("the nodes run a version that keeps no schedules")
 	}
 	return a.PrintOne(map[string]string{"ended_schedule": name}, func(t *kit.Table) {
 		t.Row("ended the schedule " + name)
@@ -163,7 +159,7 @@ func reportTo(
 	}
 	defer conn.Close()
 	reply, err := tidemarkv1.NewClusterServiceClient(conn).ReportBackup(ctx, request)
-	if err != nil && status.Code(err) != codes.Unimplemented {
+	if err != nil {
 		return reportAnswer{err: fmt.Errorf("%s: %s", endpoint, status.Convert(err).Message())}
 	}
 	return reportAnswer{at: reply.GetClusterTime()}

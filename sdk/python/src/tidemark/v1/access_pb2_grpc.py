@@ -53,7 +53,7 @@ class AccessServiceServicer(object):
     """
 
     def ChangeAccess(self, request, context):
-        """ChangeAccess makes one change. It needs the verb admin, and feature level 10. It returns when the
+        """ChangeAccess makes one change. It needs the verb admin. It returns when the
         change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
         sign-out on that user is enough.
         """

@@ -109,7 +109,7 @@ class ArchiveServiceServicer(object):
 
     def GiveUpRun(self, request, context):
         """Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
-        refuses an intact object, and needs the verb admin and feature level 15.
+        refuses an intact object, and needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -107,6 +107,7 @@ from tidemark.v1.timeline_pb2 import TrimResponse as TrimResponse
 from tidemark.v1.timeline_pb2 import Policy as Policy
 from tidemark.v1.timeline_pb2 import SetPolicyRequest as SetPolicyRequest
 from tidemark.v1.timeline_pb2 import SetPolicyResponse as SetPolicyResponse
+from tidemark.v1.timeline_pb2 import TimelineLoss as TimelineLoss
 from tidemark.v1.timeline_pb2 import ImportRequest as ImportRequest
 from tidemark.v1.timeline_pb2 import ImportedMarks as ImportedMarks
 from tidemark.v1.timeline_pb2 import ImportResponse as ImportResponse

@@ -1613,7 +1613,7 @@ class ReviseRequest(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., expected_revision: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., content: _Optional[_Union[RevisedContent, _Mapping]] = ..., redact: _Optional[bool] = ...) -> None: ...
 
 class RevisedContent(_message.Message):
-    __slots__ = ("type", "payload", "attributes")
+    __slots__ = ("type", "payload", "attributes", "remove_attributes", "replace")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -1624,10 +1624,14 @@ class RevisedContent(_message.Message):
     TYPE_FIELD_NUMBER: _ClassVar[int]
     PAYLOAD_FIELD_NUMBER: _ClassVar[int]
     ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
+    REPLACE_FIELD_NUMBER: _ClassVar[int]
     type: str
     payload: bytes
     attributes: _containers.ScalarMap[str, str]
-    def __init__(self, type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ...) -> None: ...
+    remove_attributes: _containers.RepeatedScalarFieldContainer[str]
+    replace: bool
+    def __init__(self, type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., remove_attributes: _Optional[_Iterable[str]] = ..., replace: _Optional[bool] = ...) -> None: ...
 
 class ReviseResponse(_message.Message):
     __slots__ = ("revision", "seq_id", "server_time", "digest", "duplicate", "inboxes", "position", "participants_version")
@@ -1670,7 +1674,7 @@ class TrimResponse(_message.Message):
     def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., trimmed: _Optional[int] = ..., position: _Optional[bytes] = ...) -> None: ...
 
 class Policy(_message.Message):
-    __slots__ = ("prefix", "max_age", "max_messages", "max_bytes", "acked_by_all", "acked_by", "keep_at_least", "cursor_max_idle", "compact_revisions_after", "archive_after", "keep_hot")
+    __slots__ = ("prefix", "max_age", "max_messages", "max_bytes", "acked_by_all", "acked_by", "keep_at_least", "cursor_max_idle", "compact_revisions_after", "archive_after", "keep_hot", "exact", "partial", "first_limit")
     PREFIX_FIELD_NUMBER: _ClassVar[int]
     MAX_AGE_FIELD_NUMBER: _ClassVar[int]
     MAX_MESSAGES_FIELD_NUMBER: _ClassVar[int]
@@ -1682,6 +1686,9 @@ class Policy(_message.Message):
     COMPACT_REVISIONS_AFTER_FIELD_NUMBER: _ClassVar[int]
     ARCHIVE_AFTER_FIELD_NUMBER: _ClassVar[int]
     KEEP_HOT_FIELD_NUMBER: _ClassVar[int]
+    EXACT_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_FIELD_NUMBER: _ClassVar[int]
+    FIRST_LIMIT_FIELD_NUMBER: _ClassVar[int]
     prefix: str
     max_age: _duration_pb2.Duration
     max_messages: int
@@ -1693,29 +1700,44 @@ class Policy(_message.Message):
     compact_revisions_after: _duration_pb2.Duration
     archive_after: _duration_pb2.Duration
     keep_hot: int
-    def __init__(self, prefix: _Optional[str] = ..., max_age: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., max_messages: _Optional[int] = ..., max_bytes: _Optional[int] = ..., acked_by_all: _Optional[bool] = ..., acked_by: _Optional[_Iterable[str]] = ..., keep_at_least: _Optional[int] = ..., cursor_max_idle: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., compact_revisions_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., archive_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., keep_hot: _Optional[int] = ...) -> None: ...
+    exact: bool
+    partial: bool
+    first_limit: bool
+    def __init__(self, prefix: _Optional[str] = ..., max_age: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., max_messages: _Optional[int] = ..., max_bytes: _Optional[int] = ..., acked_by_all: _Optional[bool] = ..., acked_by: _Optional[_Iterable[str]] = ..., keep_at_least: _Optional[int] = ..., cursor_max_idle: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., compact_revisions_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., archive_after: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., keep_hot: _Optional[int] = ..., exact: _Optional[bool] = ..., partial: _Optional[bool] = ..., first_limit: _Optional[bool] = ...) -> None: ...
 
 class SetPolicyRequest(_message.Message):
-    __slots__ = ("policy", "dry_run")
+    __slots__ = ("policy", "dry_run", "together_with")
     POLICY_FIELD_NUMBER: _ClassVar[int]
     DRY_RUN_FIELD_NUMBER: _ClassVar[int]
+    TOGETHER_WITH_FIELD_NUMBER: _ClassVar[int]
     policy: Policy
     dry_run: bool
-    def __init__(self, policy: _Optional[_Union[Policy, _Mapping]] = ..., dry_run: _Optional[bool] = ...) -> None: ...
+    together_with: _containers.RepeatedCompositeFieldContainer[Policy]
+    def __init__(self, policy: _Optional[_Union[Policy, _Mapping]] = ..., dry_run: _Optional[bool] = ..., together_with: _Optional[_Iterable[_Union[Policy, _Mapping]]] = ...) -> None: ...
 
 class SetPolicyResponse(_message.Message):
-    __slots__ = ("timelines_seen", "timelines_trimmed", "messages_trimmed", "position", "truncated")
+    __slots__ = ("timelines_seen", "timelines_trimmed", "messages_trimmed", "position", "truncated", "losses")
     TIMELINES_SEEN_FIELD_NUMBER: _ClassVar[int]
     TIMELINES_TRIMMED_FIELD_NUMBER: _ClassVar[int]
     MESSAGES_TRIMMED_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     TRUNCATED_FIELD_NUMBER: _ClassVar[int]
+    LOSSES_FIELD_NUMBER: _ClassVar[int]
     timelines_seen: int
     timelines_trimmed: int
     messages_trimmed: int
     position: bytes
     truncated: bool
-    def __init__(self, timelines_seen: _Optional[int] = ..., timelines_trimmed: _Optional[int] = ..., messages_trimmed: _Optional[int] = ..., position: _Optional[bytes] = ..., truncated: _Optional[bool] = ...) -> None: ...
+    losses: _containers.RepeatedCompositeFieldContainer[TimelineLoss]
+    def __init__(self, timelines_seen: _Optional[int] = ..., timelines_trimmed: _Optional[int] = ..., messages_trimmed: _Optional[int] = ..., position: _Optional[bytes] = ..., truncated: _Optional[bool] = ..., losses: _Optional[_Iterable[_Union[TimelineLoss, _Mapping]]] = ...) -> None: ...
+
+class TimelineLoss(_message.Message):
+    __slots__ = ("timeline", "messages")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    messages: int
+    def __init__(self, timeline: _Optional[str] = ..., messages: _Optional[int] = ...) -> None: ...
 
 class ImportRequest(_message.Message):
     __slots__ = ("timeline", "items", "previous_digest", "trimmed", "marks")

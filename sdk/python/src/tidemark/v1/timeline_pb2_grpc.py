@@ -230,7 +230,8 @@ class TimelineServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Read(self, request, context):
-        """Read returns one page of a timeline. With messages_only it has what a screen draws.
+        """Read returns one page of a timeline. A backward read has the messages that a screen draws, and a forward read has
+        the log.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -306,7 +307,7 @@ class TimelineServiceServicer(object):
         """Revise edits or redacts a message. History shows the newest revision at the old SeqId,
         and a revision entry at the end of the timeline, and of the inboxes that are its
         recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
-        revision). It needs feature level 8.
+        revision).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -317,7 +318,7 @@ class TimelineServiceServicer(object):
         once, from a position on and as it comes. Any node serves it from its own state, as far
         as it has applied; positions are the same on all nodes, so to go on after a failure, ask
         any node from the position of the last change that was dealt with. The client ends the
-        stream; a node that stops ends it with STOPPING. It needs feature level 7.
+        stream; a node that stops ends it with STOPPING.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -325,7 +326,7 @@ class TimelineServiceServicer(object):
 
     def DeleteCursors(self, request, context):
         """DeleteCursors has a reader leave timelines: policies and counts wait for it no longer. It
-        can be repeated at will. It needs feature level 9.
+        can be repeated at will.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -339,7 +340,7 @@ class TimelineServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def SetRecipients(self, request, context):
-        """SetRecipients changes the inboxes that an append with fan_out.recipients reaches.
+        """SetRecipients changes the inboxes that the appends to a timeline reach.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -354,7 +355,7 @@ class TimelineServiceServicer(object):
 
     def SetParticipants(self, request, context):
         """SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-        docs/reference/participants.md. It can be repeated. It needs feature level 13.
+        docs/reference/participants.md. It can be repeated.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -370,8 +371,8 @@ class TimelineServiceServicer(object):
 
     def UpdateDialogs(self, request, context):
         """UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
-        be repeated. This call and the next three fail with UPGRADE_INCOMPLETE until the cluster has
-        feature level 16, and has reconciled its older data.
+        be repeated. This call and the next three fail with UPGRADE_INCOMPLETE while the cluster builds the dialogs of
+        restored or upgraded data.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -400,7 +401,7 @@ class TimelineServiceServicer(object):
 
     def CountTags(self, request, context):
         """CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-        docs/reference/tags.md. It needs what a Read needs, and feature level 19. It never waits for the archive.
+        docs/reference/tags.md. It needs what a Read needs. It never waits for the archive.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -408,7 +409,7 @@ class TimelineServiceServicer(object):
 
     def ListThreads(self, request, context):
         """ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
-        conversations with collapsed threads; see docs/reference/tags.md. This call and the next two need feature level 20.
+        conversations with collapsed threads; see docs/reference/tags.md.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -440,7 +441,7 @@ class TimelineServiceServicer(object):
     def EraseUser(self, request, context):
         """EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
         docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-        need the verb erase-user on the user, and feature level 18. EraseUser first revokes the credentials that the user has
+        need the verb erase-user on the user. EraseUser first revokes the credentials that the user has
         now.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)

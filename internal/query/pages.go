@@ -1,11 +1,10 @@
-package tidemark
+package query
 
 import (
 	"sync"
-)
 
-// These types are the requests and answers for reading messages from a store. Programs that use the SDK do not need
-// them. They are here so that programs that embed pebblestore can name them; package internal/query has aliases.
+	"tidemark"
+)
 
 // Direction is the direction in which a page extends from its start.
 type Direction uint8
@@ -34,16 +33,16 @@ const (
 
 // Range selects one page of a timeline.
 type Range struct {
-	Timeline  TimelineID
+	Timeline  tidemark.TimelineID
 	Start     Start
-	Seq       SeqID
-	Time      Time
+	Seq       tidemark.SeqID
+	Time      tidemark.Time
 	Direction Direction
 	// Reader is the reader whose floor bounds the page; empty for none.
-	Reader ReaderID
+	Reader tidemark.ReaderID
 	// Previous, if not zero, is the digest of the entry before Seq in this store. A forward read of entries that were
 	// just applied then reads nothing older.
-	Previous Digest
+	Previous tidemark.Digest
 	// Count asks for Head.NonMessages in the page.
 	Count bool
 	// Limit and MaxBytes bound the page in messages and in bytes, as counted by Message.ReplyBytes.
@@ -55,11 +54,11 @@ type Range struct {
 	// for another page or given to another caller. If it is nil, the page allocates its own memory.
 	Memory *PageMemory
 	// Tags, if not nil, selects messages by their tags, or asks for their summaries.
-	Tags *TagOptions
+	Tags *tidemark.TagOptions
 	// ToSeq, if not 0, is the last entry that the page may reach in its direction. ToTime, if not nil, takes its place:
 	// the page ends with the last entry that has not passed this server time.
-	ToSeq  SeqID
-	ToTime *Time
+	ToSeq  tidemark.SeqID
+	ToTime *tidemark.Time
 	// Sender, if not empty, selects the entries of a user, or of one device if it has the form user#device.
 	Sender string
 	// MessagesOnly selects the messages that a screen draws. It leaves out revision entries, reactions, expired
@@ -72,30 +71,30 @@ type Range struct {
 type PageMemory struct {
 	// Messages and Bytes belong to the code that fills the page: the messages, and the memory that
 	// their texts and payloads point into.
-	Messages []Message
+	Messages []tidemark.Message
 	Bytes    []byte
 }
 
 // Page is a run of messages, which is contiguous unless the Range selects some. They are in
 // ascending order of SeqID, whichever direction they were read in.
 type Page struct {
-	Messages []Message
+	Messages []tidemark.Message
 	// More reports that the timeline has further messages in the direction of the range, before its end.
 	More bool
 	// PreviousDigest is the digest before the first of Messages.
-	PreviousDigest Digest
+	PreviousDigest tidemark.Digest
 	// Head is the timeline's head in the same consistent view.
-	Head Head
+	Head tidemark.Head
 	// Floor is the floor of Range.Reader. The page has no message before it, even if the timeline
 	// does.
-	Floor SeqID
+	Floor tidemark.SeqID
 	// Applied is a log index that covers everything in the page.
 	Applied uint64
 	// Next is where the next page starts, if More is set and the range has Tags, Sender or MessagesOnly.
-	Next SeqID
+	Next tidemark.SeqID
 	// Summaries are those of Messages that are not empty, and PreviousDigests has the digest before each of Messages.
-	Summaries       []MessageSummary
-	PreviousDigests []Digest
+	Summaries       []tidemark.MessageSummary
+	PreviousDigests []tidemark.Digest
 }
 
 var pageMemories = sync.Pool{New: func() any { return new(PageMemory) }}
@@ -119,19 +118,19 @@ const (
 
 // Explained is everything that a node knows about one message, read from one consistent view.
 type Explained struct {
-	Message Message
+	Message tidemark.Message
 	// Index is the index of the log entry that appended the message. It is 0 if the change feed,
 	// which records it, no longer reaches back that far.
 	Index uint64
 	// InboxCount counts the inboxes that the message was delivered to, and Inboxes lists the first
 	// of them. Deliveries are recorded for messages appended at feature level 8 or later.
 	InboxCount int
-	Inboxes    []InboxEntry
+	Inboxes    []tidemark.InboxEntry
 	// CursorCount counts the timeline's cursors. DeliveredCount and ReadCount count those whose
 	// delivered and read marks have reached the message. Cursors lists the first of DeliveredCount.
 	CursorCount, DeliveredCount, ReadCount uint64
-	Cursors                                []Cursor
-	Head                                   Head
+	Cursors                                []tidemark.Cursor
+	Head                                   tidemark.Head
 	// Applied is a log index that covers everything above.
 	Applied uint64
 }
@@ -141,10 +140,10 @@ type Explained struct {
 
 // CursorPage is one page of cursors.
 type CursorPage struct {
-	Cursors []Cursor
+	Cursors []tidemark.Cursor
 	// Heads are the heads of the cursors' timelines, parallel to Cursors. In a page of one reader,
 	// LastTime is the server time of the newest message.
-	Heads []Head
+	Heads []tidemark.Head
 	// Unread counts, parallel to Cursors, the messages that each reader has not read: retained
 	// messages after its read mark and not below its floor, without redacted ones and those of the
 	// reader's own user. It is nil if the query did not ask for it.
@@ -161,14 +160,14 @@ type CursorPage struct {
 // Activity is a timeline's sort key in a listing by latest activity: the server time of its newest
 // message, and its number.
 type Activity struct {
-	Time   Time
+	Time   tidemark.Time
 	Number uint64
 }
 
 // TimelineInfo is a timeline with the attributes that applications gave it.
 type TimelineInfo struct {
-	Head       Head
-	Attributes Attributes
+	Head       tidemark.Head
+	Attributes tidemark.Attributes
 	// Participants is their number.
 	Participants uint64
 }
@@ -187,7 +186,7 @@ type RecipientPage struct {
 	// Version counts the changes of the set, and Count its inboxes. Both are 0 for a set that was
 	// never changed.
 	Version, Count uint64
-	Inboxes        []TimelineID
+	Inboxes        []tidemark.TimelineID
 	// More reports that further inboxes follow.
 	More bool
 	// Applied is a log index that covers everything in the page.
@@ -196,43 +195,43 @@ type RecipientPage struct {
 
 // ChangeRun is a run of changes of one kind that one log entry made to one timeline.
 type ChangeRun struct {
-	Kind ChangeKind
+	Kind tidemark.ChangeKind
 	// Timeline is the timeline's number in the store.
 	Timeline uint64
 	// Seq is the first appended message, the first retained message after a trim, or the last SeqID
 	// of a deleted timeline.
-	Seq SeqID
+	Seq tidemark.SeqID
 	// Count is the number of changes: the number of appended messages, otherwise 1.
 	Count uint64
 	// User and Role are those of a ChangeParticipant, whose Seq is Participant.First. A removal has no role.
-	User Principal
-	Role ParticipantRole
+	User tidemark.Principal
+	Role tidemark.ParticipantRole
 	// Actor made a ChangeParticipant. It is empty if that is not known.
-	Actor Principal
+	Actor tidemark.Principal
 }
 
 // Change is one change of the feed.
 type Change struct {
 	// Position is the position after the change.
-	Position ChangePosition
-	Kind     ChangeKind
-	Timeline TimelineID
+	Position tidemark.ChangePosition
+	Kind     tidemark.ChangeKind
+	Timeline tidemark.TimelineID
 	// Seq is as in ChangeRun, for this change alone.
-	Seq SeqID
+	Seq tidemark.SeqID
 	// Message is the appended message, or nil if it has since been removed.
-	Message *Message
+	Message *tidemark.Message
 	// User and Role are as in ChangeRun.
-	User Principal
-	Role ParticipantRole
+	User tidemark.Principal
+	Role tidemark.ParticipantRole
 	// Actor is as in ChangeRun. Time is the cluster clock at a ChangeParticipant or a ChangeDialog, and otherwise 0.
-	Actor Principal
-	Time  Time
+	Actor tidemark.Principal
+	Time  tidemark.Time
 }
 
 // ChangesQuery asks for a page of the change feed.
 type ChangesQuery struct {
 	// From is where the page starts.
-	From ChangePosition
+	From tidemark.ChangePosition
 	// Prefix selects timelines by the start of their ids; empty selects all.
 	Prefix string
 	// MaxChanges and MaxBytes bound the page; Message.ReplyBytes counts the bytes. A page may
@@ -246,7 +245,7 @@ type ChangesQuery struct {
 type ChangesPage struct {
 	Changes []Change
 	// Next is where the next page starts. It may be past changes that Prefix excluded.
-	Next ChangePosition
+	Next tidemark.ChangePosition
 	// More reports that the store holds changes after Next.
 	More bool
 	// Applied is the applied index of the view that the page was read from.
@@ -264,8 +263,6 @@ type StatePart struct {
 	// Last is the key of the last record, and LastDescription describes that record in words.
 	Last            []byte
 	LastDescription string
-	// Deprecated: Use LastDescription, which has the same value.
-	LastIs string
 	// More reports that further records follow.
 	More bool
 }
