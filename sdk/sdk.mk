@@ -12,11 +12,14 @@ PACKAGED_SDKS = $(filter-out go,$(SDKS))
 SDK_RELEASE := $(lastword $(shell sed -n '/^var Releases/,/^}/s/.*"\(.*\)",$$/\1/p' internal/repo/compat/releases.go))
 SDK_RELEASED := $(SDK_BUILD)/released/$(SDK_RELEASE)
 
-$(SDK_RELEASED)/sdk:
+$(SDK_RELEASED)/sdk: sdk/upgrade-steps.patch
+	rm -rf $(SDK_RELEASED)
 	mkdir -p $(SDK_RELEASED)
-	git archive --output $(SDK_RELEASED).tar $(SDK_RELEASE) sdk/java sdk/python sdk/node rpc/tidemarkv1
+	git archive --output $(SDK_RELEASED).tar $(SDK_RELEASE) sdk/java sdk/python sdk/node rpc/tidemarkv1 \
+		examples/frontend docs/start/frontend.md
 	tar -xf $(SDK_RELEASED).tar -C $(SDK_RELEASED)
 	patch --directory $(SDK_RELEASED) --strip 1 --quiet <sdk/upgrade-steps.patch
+	touch $@
 
 include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk examples/channels/channels.mk
 
@@ -25,7 +28,7 @@ include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk examples/channels
 # Python has a second driver, for asyncio.
 sdk_drivers = TEST_SDK_DRIVERS='$(addprefix $(SDK_BUILD)/$(1)/,$(patsubst python,python python-async,$(SDKS)))'
 SDK_BINARY = TEST_TIDEMARK_BINARY=$(abspath $(BIN))
-SDK_TEST = $(SDK_BINARY) TEST_STOCK_PROGRAMS='$(SDKS:%=$(STOCK)/%)' $(TEST) -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
+SDK_TEST = $(SDK_BINARY) TEST_RELEASED_TREE=$(abspath $(SDK_RELEASED)) TEST_STOCK_PROGRAMS='$(SDKS:%=$(STOCK)/%)' $(TEST) -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
 # The JVM's optimizing compiler only slows down runs that are short. The benchmark needs it.
 QUICK_JVM := JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
 
@@ -40,7 +43,7 @@ verify-sdks: $(PACKAGED_SDKS:%=sdk-%-lint) ## only lint the SDKs, check their ty
 sdk-gates: $(PACKAGED_SDKS:%=sdk-%-gate) ## only compare the API of each package with that of the latest release
 
 # A scenario mostly waits for timeouts, so more of them run at a time than there are cores.
-sdk-scenarios: build $(SDKS:%=sdk-%-driver) $(SDKS:%=stock-%) ## only run the scenarios; TESTFLAGS="-run LeaderPaused"
+sdk-scenarios: build $(SDK_RELEASED)/sdk $(SDKS:%=sdk-%-driver) $(SDKS:%=stock-%) ## only run the scenarios; TESTFLAGS="-run LeaderPaused"
 	$(QUICK_JVM) $(call sdk_drivers,drivers) $(SDK_TEST) -parallel 3 $(TESTFLAGS)
 
 sdk-bugs: build $(SDKS:%=sdk-%-bug) ## run the scenarios on copies of the SDKs whose retry makes a new id: they catch each

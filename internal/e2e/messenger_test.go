@@ -24,6 +24,8 @@ import (
 // messengerReader follows docs/start/messenger.md, in a directory and on ports of its own.
 type messengerReader struct {
 	*testing.T
+	// tree has the page and the source of its programs.
+	tree string
 	dir  string
 	port int
 	// exports are the lines so far that change the shell.
@@ -34,7 +36,7 @@ func (m *messengerReader) address(offset int) string { return fmt.Sprint("127.0.
 
 func (m *messengerReader) command(line string) *exec.Cmd {
 	cmd := exec.Command("sh", "-c", m.exports+line)
-	cmd.Dir = root
+	cmd.Dir = m.tree
 	return cmd
 }
 
@@ -95,7 +97,9 @@ func (m *messengerReader) follow(block, kind, text string) (commands int) {
 }
 
 // The commands of the page build a messenger, those of its server's README use it, and all print what the pages show.
-func TestMessengerPage(t *testing.T) {
+func TestMessengerPage(t *testing.T) { followMessengerPage(t, root) }
+
+func followMessengerPage(t *testing.T, tree string) {
 	t.Parallel()
 	for _, tool := range []string{"curl", "jq", "openssl", "nginx"} {
 		if _, err := exec.LookPath(tool); err != nil {
@@ -103,7 +107,7 @@ func TestMessengerPage(t *testing.T) {
 		}
 	}
 	// dev uses thirty consecutive ports for nodes and gateways, below those of the other tests' nodes.
-	m := &messengerReader{T: t, dir: t.TempDir(), port: 10_000 + 30*rand.IntN(300)}
+	m := &messengerReader{T: t, tree: tree, dir: t.TempDir(), port: 10_000 + 30*rand.IntN(300)}
 	bin := t.TempDir()
 	must.Get(0, os.Symlink(program, filepath.Join(bin, "tidemark")))
 	page := strings.NewReplacer(
@@ -111,7 +115,7 @@ func TestMessengerPage(t *testing.T) {
 		"--data-dir data", fmt.Sprint("--data-dir data --base-port ", m.port),
 		"127.0.0.1:7400", m.address(0), "127.0.0.1:7405", m.address(5), "127.0.0.1:7415", m.address(15),
 		"127.0.0.1:7408", m.address(8), "127.0.0.1:8080", m.address(29),
-	).Replace(readRoot(t, "docs/start/messenger.md") + readRoot(t, "examples/chat/server/README.md"))
+	).Replace(readTree(t, tree, "docs/start/messenger.md") + readTree(t, tree, "examples/chat/server/README.md"))
 	commands := 0
 	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```\n").FindAllStringSubmatch(page, -1) {
 		commands += m.follow(block[0], block[1], block[2])

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"os/exec"
@@ -11,19 +12,38 @@ import (
 	"strings"
 	"testing"
 
+	"tidemark/internal/repo/compat"
 	"tidemark/internal/testbed/localcluster"
 	"tidemark/internal/testbed/must"
 )
 
 // The commands of the tutorial print what the page shows. The leader is killed where the page says so.
-func TestTutorial(t *testing.T) {
+func TestTutorial(t *testing.T) { followTutorial(t, root) }
+
+// The Start pages of the latest release, with its programs, work against the nodes of this tree. Those of the frontend
+// need Python, and are followed in package sdk.
+func TestStartPagesOfTheLatestRelease(t *testing.T) {
+	t.Parallel()
+	released := t.TempDir()
+	if err := compat.Baseline().Unpack(t.Context(), released); errors.Is(err, compat.ErrNoHistory) {
+		missing(t, "the history of the repository")
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	t.Run("quick start", func(t *testing.T) { followQuickStart(t, released) })
+	t.Run("backend", func(t *testing.T) { followTutorial(t, released) })
+	t.Run("messenger", func(t *testing.T) { followMessengerPage(t, released) })
+}
+
+// followTutorial takes the page and its program from a source tree.
+func followTutorial(t *testing.T, tree string) {
 	t.Parallel()
 	if _, err := exec.LookPath("curl"); err != nil {
 		missing(t, "curl")
 	}
 	c := start(t, 3)
-	shell := c.shell("127.0.0.1:8080", c.startBackend())
-	before, after, _ := strings.Cut(readRoot(t, "docs/start/backend.md"), "Lose the leader\n")
+	shell := c.shell("127.0.0.1:8080", c.startBackend(tree))
+	before, after, _ := strings.Cut(readTree(t, tree, "docs/start/backend.md"), "Lose the leader\n")
 	run := func(part string, least int, shell func(string) (string, error)) {
 		commands := transcripts(part)
 		if len(commands) < least {
@@ -48,10 +68,12 @@ func TestExistingServerPage(t *testing.T) {
 }
 
 // The commands of the quick start print what the page shows, before and after the leader is killed.
-func TestQuickStart(t *testing.T) {
+func TestQuickStart(t *testing.T) { followQuickStart(t, root) }
+
+func followQuickStart(t *testing.T, tree string) {
 	t.Parallel()
 	c := start(t, 3)
-	before, after, _ := strings.Cut(readRoot(t, "docs/start/quick-start.md"), "kill -9 PID\n")
+	before, after, _ := strings.Cut(readTree(t, tree, "docs/start/quick-start.md"), "kill -9 PID\n")
 	shell := c.shell()
 	run := func(part string, least int, shell func(string) (string, error)) {
 		commands := transcripts(part)
@@ -81,11 +103,12 @@ func duringElection(shell func(string) (string, error)) func(string) (string, er
 	}
 }
 
-// startBackend runs examples/backend, and returns its address.
-func (c *testCluster) startBackend() string {
+// startBackend runs examples/backend of a source tree, and returns its address.
+func (c *testCluster) startBackend(tree string) string {
 	t := c.t
 	binary := filepath.Join(t.TempDir(), "backend")
-	if out, err := exec.Command("go", "build", "-o", binary, "tidemark/examples/backend").CombinedOutput(); err != nil {
+	build := exec.Command("go", "build", "-C", tree, "-trimpath", "-o", binary, "./examples/backend")
+	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	address := must.Get(localcluster.FreeAddresses(1))[0]

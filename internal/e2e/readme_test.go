@@ -19,9 +19,11 @@ var readmeAddresses = []string{"127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:74
 
 var updateReadme = flag.Bool("update", false, "write what the commands of a page print into it")
 
-func readRoot(t *testing.T, name string) string {
+func readRoot(t *testing.T, name string) string { return readTree(t, root, name) }
+
+func readTree(t *testing.T, tree, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, name))
+	text, err := os.ReadFile(filepath.Join(tree, name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ package sdk
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,30 +18,8 @@ const enter = "cd examples/frontend\n"
 // The commands of the frontend's page print what it shows. Its tail then outlasts the death of each node, first that
 // of the leader. A user who is removed meanwhile gets nothing more.
 func TestFrontendPage(t *testing.T) {
-	if !slices.ContainsFunc(stockPrograms(t), func(path string) bool { return filepath.Base(path) == "python" }) {
-		t.Skip("SDKS lacks python")
-	}
-	p := startProduction(t)
-	for _, name := range []string{"frontend.py", "channel.py", "tidemark.json"} {
-		p.write("examples/frontend/"+name, readFile(t, repository, "examples/frontend", name))
-	}
-	p.write("rpc/tidemarkv1/timeline.proto", readFile(t, repository, "rpc/tidemarkv1/timeline.proto"))
-	page := readFile(t, repository, "docs/start/frontend.md")
-	_, generate, _ := strings.Cut(blocks(page, "sh")[2], "pip install grpcio grpcio-tools\n")
-	p.run(generate)
+	p, page, follow := beginFrontendPage(t, repository)
 	run := func(line string) string { return p.run(p.exports + enter + line) }
-	follow := func(part string, least int) {
-		commands := strings.Split("\n"+strings.Join(blocks(part, "console"), ""), "\n$ ")[1:]
-		if len(commands) < least {
-			t.Fatalf("found only %d commands", len(commands))
-		}
-		for _, command := range commands {
-			line, shown, _ := strings.Cut(command, "\n")
-			if printed := run(line); strings.TrimSpace(printed) != strings.TrimSpace(shown) {
-				t.Errorf("$ %s\nprints\n%s\nand the page shows\n%s", line, printed, shown)
-			}
-		}
-	}
 	before, after, _ := strings.Cut(page, "Lose the leader\n")
 	follow(before, 10)
 
@@ -73,6 +52,44 @@ func TestFrontendPage(t *testing.T) {
 	p.checkLongAbsence(tail)
 	p.checkRemoval(tail, blocks(page, "sh")[4])
 	p.checkOtherHistory()
+}
+
+// The page and the program of the latest release work with no more than the upgrade steps of the changelog.
+func TestFrontendPageOfTheLatestRelease(t *testing.T) {
+	p, page, follow := beginFrontendPage(t, os.Getenv("TEST_RELEASED_TREE"))
+	before, after, _ := strings.Cut(page, "Lose the leader\n")
+	follow(before, 10)
+	must(t, p.nodes[p.leader()].Kill())
+	follow(after, 1)
+}
+
+// beginFrontendPage starts a cluster, and prepares the program of a source tree. follow runs the commands of a part of
+// that tree's page.
+func beginFrontendPage(t *testing.T, tree string) (p *production, page string, follow func(part string, least int)) {
+	if !slices.ContainsFunc(stockPrograms(t), func(path string) bool { return filepath.Base(path) == "python" }) {
+		t.Skip("SDKS lacks python")
+	}
+	p = startProduction(t)
+	for _, name := range []string{"frontend.py", "channel.py", "tidemark.json"} {
+		p.write("examples/frontend/"+name, readFile(t, tree, "examples/frontend", name))
+	}
+	p.write("rpc/tidemarkv1/timeline.proto", readFile(t, tree, "rpc/tidemarkv1/timeline.proto"))
+	page = readFile(t, tree, "docs/start/frontend.md")
+	_, generate, _ := strings.Cut(page, "pip install grpcio grpcio-tools\n")
+	generate, _, _ = strings.Cut(generate, "```")
+	p.run(generate)
+	return p, page, func(part string, least int) {
+		commands := strings.Split("\n"+strings.Join(blocks(part, "console"), ""), "\n$ ")[1:]
+		if len(commands) < least {
+			t.Fatalf("found only %d commands", len(commands))
+		}
+		for _, command := range commands {
+			line, shown, _ := strings.Cut(command, "\n")
+			if printed := p.run(p.exports + enter + line); strings.TrimSpace(printed) != strings.TrimSpace(shown) {
+				t.Errorf("$ %s\nprints\n%s\nand the page shows\n%s", line, printed, shown)
+			}
+		}
+	}
 }
 
 // frontend runs a command of the program.
