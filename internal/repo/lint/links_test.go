@@ -29,9 +29,6 @@ func TestLinks(t *testing.T) {
 				t.Errorf("%s: %s leads nowhere", page, link[0])
 				continue
 			}
-			if forwards(all[path]) {
-				t.Errorf("%s: %s: the page has moved", page, link[0])
-			}
 			section, _ := section(all[path], anchor)
 			if anchor != "" && !hasAnchor(all[path], anchor) {
 				t.Errorf("%s: %s: the page has no such heading", page, link[0])
@@ -66,14 +63,14 @@ func TestEveryPageIsListed(t *testing.T) {
 	for _, entry := range regexp.MustCompile(`(?m)^- `+markdownLink.String()).FindAllStringSubmatch(index, -1) {
 		entries["docs/"+entry[2]]++
 	}
-	for path, page := range all {
-		if strings.HasPrefix(path, "docs/") && !forwards(page) && entries[path] != 1 {
+	for path := range all {
+		if strings.HasPrefix(path, "docs/") && entries[path] != 1 {
 			t.Errorf("%d list items of docs/README.md begin with a link to %s, want 1", entries[path], path)
 		}
 	}
 }
 
-// Pages and headings that code, alerts and packages name exist, and have not moved.
+// Pages and headings that code, alerts and packages name exist.
 func TestLinksFromCode(t *testing.T) {
 	t.Chdir(root)
 	all := pages(t)
@@ -82,41 +79,13 @@ func TestLinksFromCode(t *testing.T) {
 	for _, file := range repositoryFiles(t) {
 		kind := filepath.Ext(file)
 		madeUp := strings.HasSuffix(file, "_test.go") || file == "tools/site/test_hooks.py"
-		if kind != "" && !slices.Contains(kinds, kind) || madeUp || file == releasedLinks {
+		if kind != "" && !slices.Contains(kinds, kind) || madeUp {
 			continue
 		}
 		for _, name := range link.FindAllStringSubmatch(textOf(t, file), -1) {
-			switch page := all[name[1]]; {
-			case !hasAnchor(page, name[2]):
+			if !hasAnchor(all[name[1]], name[2]) {
 				t.Errorf("%s names %s, which does not exist", file, name[0])
-			case forwards(page):
-				t.Errorf("%s names %s, which has moved", file, name[0])
 			}
-		}
-	}
-}
-
-const releasedLinks = "internal/repo/lint/testdata/released-links.txt"
-
-// The links that releases print still work. A forwarding page exists only for such a link.
-func TestLinksOfReleases(t *testing.T) {
-	t.Chdir(root)
-	all := pages(t)
-	printed := map[string]bool{}
-	for line := range strings.Lines(textOf(t, releasedLinks)) {
-		path, anchor, _ := strings.Cut(strings.TrimSpace(line), "#")
-		if path == "" {
-			continue // a comment
-		}
-		printed[path] = true
-		text, _ := section(all[path], anchor)
-		if !hasAnchor(all[path], anchor) || forwards(all[path]) && !markdownLink.MatchString(text) {
-			t.Errorf("a release prints %s, which leads nowhere", strings.TrimSpace(line))
-		}
-	}
-	for path, page := range all {
-		if forwards(page) && !printed[path] {
-			t.Errorf("no release prints a link to %s; delete it", path)
 		}
 	}
 }

@@ -60,9 +60,6 @@ func pages(t *testing.T) map[string]string {
 // generatedPages are written from the code by make fix-generated.
 var generatedPages = []string{"docs/reference/api.md", "docs/reference/cli.md", "docs/reference/metrics.md"}
 
-// forwards reports whether a page only keeps the links of a release working. The site knows it by the same title.
-func forwards(page string) bool { return strings.HasPrefix(page, "# This page has moved\n") }
-
 var (
 	markdownLink = regexp.MustCompile(`\[([^][]+)\]\(([^)\s]+)\)`)
 	heading      = regexp.MustCompile(`(?m)^(#+) (.+)$`)
