@@ -76,12 +76,19 @@ func resolvePolicy(given tidemark.Policy, stored []tidemark.Policy) (tidemark.Po
 	case old == nil && p.Partial && !given.Partial:
 		return p, tidemark.Invalid("prefix", `%q does not end in "/": set exact (--exact) for that one timeline, `+
 			"or partial (--partial) for every id that begins with it", p.Prefix)
-	case p.Limits() > 1 && !p.FirstLimit:
+	case p.Limits() > 1 && !p.FirstLimit && !keepsLimits(&p, old):
 		return p, tidemark.Invalid("first_limit", "must be set (--first-limit) with more than one of max_age, "+
 			"max_messages and max_bytes, so that the first limit reached counts; to keep the newest messages "+
 			"beyond a limit, give keep_at_least (--keep-at-least) in place of max_messages")
 	}
 	return p, nil
+}
+
+// keepsLimits reports whether a policy has the limits of old, which may be nil, and combines them in the same way. Such
+// a policy can gain a protection or stop archiving, without having to delete more.
+func keepsLimits(p, old *tidemark.Policy) bool {
+	return old != nil && p.FirstLimit == old.FirstLimit &&
+		p.MaxAge == old.MaxAge && p.MaxMessages == old.MaxMessages && p.MaxBytes == old.MaxBytes
 }
 
 // describePolicy returns the prefix and the conditions of a policy, with the names of the flags that set them.

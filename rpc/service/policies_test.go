@@ -37,6 +37,7 @@ func TestAStoredPolicyIsNotRefused(t *testing.T) {
 		{given: stored[1]},
 		{given: tidemark.Policy{Prefix: "room-", MaxAge: time.Hour, MaxMessages: 5, AckedBy: []tidemark.ReaderID{"b", "a"}}},
 		{given: tidemark.Policy{Prefix: "room-", MaxMessages: 6}},
+		{given: tidemark.Policy{Prefix: "room-", MaxAge: time.Hour, MaxMessages: 5, KeepAtLeast: 9}},
 		{given: tidemark.Policy{Prefix: "hooks/"}},
 		{given: tidemark.Policy{Prefix: "room/7", MaxMessages: 6}, exact: true},
 		{given: tidemark.Policy{Prefix: "room/7", MaxMessages: 6, Partial: true}},

@@ -103,8 +103,8 @@ func leaveCommand(a *kit.App) *cobra.Command {
 		Use:   "leave TIMELINE… --reader R",
 		Short: "Remove a reader's cursors",
 		Long: `Remove a reader's cursors from timelines. Retention that waits for all readers then no longer
-waits for this one. If a policy that you may see would then trim stored messages, the command shows
-them and asks. It is no error if the reader has no cursor.
+waits for this one. If stored messages would then go, the command shows them and asks. It also asks
+if it may not see the policy. It is no error if the reader has no cursor.
 
 The cluster refuses to remove the own cursor of a participant, which is its dialog. To take a user out
 of a conversation, use "tidemark participants --remove".`,
@@ -115,7 +115,8 @@ of a conversation, use "tidemark participants --remove".`,
 			for i, timeline := range args {
 				timelines[i] = tidemark.TimelineID(timeline)
 			}
-			if err := confirmLeave(cmd.Context(), a, tidemark.ReaderID(reader), timelines, yes); err != nil {
+			leaving := Leaving{Timelines: timelines, Has: func(r tidemark.ReaderID) bool { return string(r) == reader }}
+			if err := leaving.Confirm(cmd.Context(), a, yes); err != nil {
 				return err
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,7 +27,10 @@ const yesUsage = "do not ask before stored messages are removed"
 
 // LossText says how many messages would go, and in which timelines. It is empty if none would.
 func LossText(trial client.PolicyTrial) string {
-	if trial.Messages == 0 && !trial.Truncated {
+	if trial.Messages == 0 {
+		if trial.Truncated {
+			return "an unknown number of messages, which could not be counted"
+		}
 		return ""
 	}
 	text := kit.Counted(trial.Messages, "message") + " in " + kit.Counted(trial.Trimmed, "timeline")
@@ -92,6 +96,10 @@ func TryChanges(
 		limited, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
 	}
+	if len(changes) == 1 && uncovers(limited, c, changes[0]) {
+		// A node of 0.6 would count nothing for a removal. It refuses to count two changes.
+		changes = []tidemark.Policy{changes[0], changes[0]}
+	}
 	trial, err := c.TryPolicies(limited, changes[0], changes[1:]...)
 	switch {
 	case errors.Is(err, tidemark.ErrArchiveUnavailable), errors.Is(err, tidemark.ErrArchiveDamaged),
@@ -107,6 +115,17 @@ func TryChanges(
 		return client.PolicyTrial{Truncated: true}, nil
 	}
 	return trial, err
+}
+
+// uncovers reports whether a change is a removal that may hand timelines to a policy that trims.
+func uncovers(ctx context.Context, c *client.Client, change tidemark.Policy) bool {
+	if !change.Empty() {
+		return false
+	}
+	policies, err := c.Policies(ctx)
+	return err != nil || mayMissPolicies(ctx, c) || slices.ContainsFunc(policies, func(p tidemark.Policy) bool {
+		return p.Prefix != change.Prefix && strings.HasPrefix(change.Prefix, p.Prefix) && p.Trims()
+	})
 }
 
 // add adds the loss of one timeline to a trial.
@@ -147,27 +166,43 @@ func confirmLifetime(cmd *cobra.Command, a *kit.App, id tidemark.TimelineID, lif
 	return ConfirmLoss(a, trial, yes, minutesIn(cmd.Flags(), "lifetime")...)
 }
 
-// confirmLeave asks if a policy that waits for all readers would trim more once a reader has left. A policy that names
-// the reader keeps waiting for it.
-func confirmLeave(
-	ctx context.Context, a *kit.App, reader tidemark.ReaderID, timelines []tidemark.TimelineID, yes bool,
-) error {
+// Leaving names the readers that are about to lose their cursors in some timelines.
+type Leaving struct {
+	Timelines []tidemark.TimelineID
+	Has       func(tidemark.ReaderID) bool
+	// Revokes says that they lose their access too. A policy that the caller cannot see then does not hold that up.
+	Revokes bool
+}
+
+// Confirm asks if a policy that waits for all readers would trim more once these have left. A policy that names one of
+// them keeps waiting for it.
+func (l Leaving) Confirm(ctx context.Context, a *kit.App, yes bool) error {
 	var trial client.PolicyTrial
 	err := a.Call(ctx, func(ctx context.Context, c *client.Client) error {
 		policies, err := c.Policies(ctx)
-		for _, id := range timelines {
-			p := query.PolicyOf(policies, id)
-			if p == nil || !p.AckedByAll || slices.Contains(p.AckedBy, reader) {
+		if err != nil {
+			return err
+		}
+		hidden := !l.Revokes && mayMissPolicies(ctx, c)
+		for _, id := range l.Timelines {
+			var one client.PolicyTrial
+			var next []tidemark.ReaderID
+			switch p := query.PolicyOf(policies, id); {
+			case p == nil && hidden:
+				next, err = l.successors(ctx, c, id, 0)
+				one.Truncated = next != nil
+			case p != nil && p.AckedByAll && !slices.ContainsFunc(p.AckedBy, l.Has):
+				if next, err = l.successors(ctx, c, id, p.CursorMaxIdle); next != nil {
+					one, err = tryWith(ctx, c, *p, id, next)
+				}
+			default:
 				continue
 			}
-			one, err := tryWithout(ctx, c, *p, id, reader)
-			if err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound) {
-				one.Truncated = true
-			}
 			add(&trial, id, one.Messages)
-			trial.Truncated = trial.Truncated || one.Truncated
+			failed := err != nil && !errors.Is(err, tidemark.ErrTimelineNotFound)
+			trial.Truncated = trial.Truncated || one.Truncated || failed
 		}
-		return err
+		return nil
 	})
 	if err != nil && !errors.Is(err, tidemark.ErrPermissionDenied) {
 		return err
@@ -175,40 +210,59 @@ func confirmLeave(
 	return ConfirmLoss(a, trial, yes)
 }
 
-// tryWithout tries a policy on one timeline, and names the slowest of the other readers in place of all readers.
-func tryWithout(
-	ctx context.Context, c *client.Client, p tidemark.Policy, id tidemark.TimelineID, reader tidemark.ReaderID,
-) (trial client.PolicyTrial, err error) {
+// mayMissPolicies reports whether the cluster may have policies that it does not list for the caller.
+func mayMissPolicies(ctx context.Context, c *client.Client) bool {
+	verbs, err := c.Access().Can(ctx, "", "")
+	return err != nil || !verbs.Has(tidemark.VerbPolicy)
+}
+
+// successors returns the slowest and the fastest of the readers that stay, or nil if the others hold nothing back.
+func (l Leaving) successors(
+	ctx context.Context, c *client.Client, id tidemark.TimelineID, maxIdle time.Duration,
+) ([]tidemark.ReaderID, error) {
 	has := func(c client.Cursor) tidemark.SeqID { return max(c.Delivered+1, c.From) }
-	var own *client.Cursor
+	held := tidemark.SeqID(math.MaxUint64)
 	var others []client.Cursor
+	floors := map[string]tidemark.SeqID{} // A participant waits for nothing below its floor, on any device.
 	for cursor, err := range c.TimelineCursors(ctx, id) {
-		if err != nil {
-			return trial, err
-		}
-		if cursor.Reader == reader {
-			own = &cursor
-		} else if !strings.HasSuffix(string(cursor.Reader), "#"+tidemark.HiddenDevice) {
+		switch {
+		case err != nil:
+			return nil, err
+		case strings.HasSuffix(string(cursor.Reader), "#"+tidemark.HiddenDevice):
+		case l.Has(cursor.Reader):
+			held = min(held, has(cursor))
+		default:
 			others = append(others, cursor)
+			floors[cursor.Reader.User()] = max(floors[cursor.Reader.User()], cursor.Floor)
 		}
 	}
-	if own == nil || len(others) == 0 {
-		return trial, nil
+	if len(others) == 0 {
+		return nil, nil
+	}
+	for i := range others {
+		others[i].From = max(others[i].From, floors[others[i].Reader.User()])
 	}
 	// The fastest reader shows that somebody has received the messages, which a late joiner does not.
 	fastest := slices.MaxFunc(others, func(a, b client.Cursor) int { return cmp.Compare(a.Delivered, b.Delivered) })
 	slowest := fastest
 	for _, other := range others {
-		idle := p.CursorMaxIdle > 0 && time.Since(other.UpdatedTime) > p.CursorMaxIdle
+		idle := maxIdle > 0 && time.Since(other.UpdatedTime) > maxIdle
 		if !idle && has(other) < has(slowest) {
 			slowest = other
 		}
 	}
-	if has(slowest) <= has(*own) {
-		return trial, nil
+	if has(slowest) <= held {
+		return nil, nil
 	}
+	return []tidemark.ReaderID{slowest.Reader, fastest.Reader}, nil
+}
+
+// tryWith tries a policy on one timeline, and names some readers in place of all readers.
+func tryWith(
+	ctx context.Context, c *client.Client, p tidemark.Policy, id tidemark.TimelineID, readers []tidemark.ReaderID,
+) (trial client.PolicyTrial, err error) {
 	p.AckedBy = slices.Clone(p.AckedBy)
-	for _, other := range []tidemark.ReaderID{slowest.Reader, fastest.Reader} {
+	for _, other := range readers {
 		if !slices.Contains(p.AckedBy, other) {
 			p.AckedBy = append(p.AckedBy, other)
 		}

@@ -3,6 +3,7 @@ package messengercmd
 import (
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -26,7 +27,7 @@ type participantFlags struct {
 	messenger, direct          bool
 	collapsedThreads           bool
 	privateDeletions           bool
-	quietReactions             bool
+	quietReactions, yes        bool
 	reactionKeys               []string
 	reactionsPerUser           uint32
 	channelAbove               uint64
@@ -46,6 +47,9 @@ a setting, change them instead, in one step of at most 1,000 users. It is safe t
 A participant has what the grants with --participants allow, from its join to its removal. A writer
 reads and writes, a reader only reads, and a moderator also redacts the messages of others. Adding a
 participant again changes only what --role and --history all say.
+
+If a policy that you may see keeps stored messages only for the removed users, the command
+counts them and asks.
 
 A new conversation has the settings that --messenger lists. With --fan-out=false, its readers do not react.`,
 		Example: `  tidemark participants conv/42 --add alice --add bob
@@ -94,6 +98,7 @@ A new conversation has the settings that --messenger lists. With --fan-out=false
 	flags.StringVar(&f.message, "message", "", "append a silent notice with this `text` in the same step")
 	flags.StringVar(&f.sender, "sender", "", "who sends the notice")
 	flags.StringVar(&f.messageID, "message-id", "", "`id` of the notice; a new UUID by default")
+	flags.BoolVar(&f.yes, "yes", false, "do not ask if stored messages go after --remove")
 	return cmd
 }
 
@@ -139,6 +144,13 @@ func runParticipants(a *kit.App, cmd *cobra.Command, f *participantFlags, args [
 	id := tidemark.TimelineID(args[0])
 	if err := keepOtherLimit(cmd, a, id, change.ReactionLimits); err != nil {
 		return err
+	}
+	if len(f.remove) > 0 {
+		removed := func(r tidemark.ReaderID) bool { return slices.Contains(f.remove, string(r.User())) }
+		leaving := datacmd.Leaving{Timelines: []tidemark.TimelineID{id}, Has: removed, Revokes: true}
+		if err := leaving.Confirm(cmd.Context(), a, f.yes); err != nil {
+			return err
+		}
 	}
 	return setParticipants(cmd.Context(), a, id, change, options)
 }
