@@ -176,9 +176,9 @@ func (c *Client) Changes(opts ...ChangesOption) (*Changes, error) {
 //
 // Any other error ends the feed. It wraps [ErrClosed] after Close, [tidemark.ErrChangesTrimmed] if
 // the cluster no longer retains the next change, [tidemark.ErrHistoryChanged] if the position is of
-// another history, [tidemark.ErrUpgradeIncomplete] if the cluster does not keep a change feed yet,
-// [tidemark.ErrArchiveDamaged] if the message of the next change is in a lost or damaged object,
-// and [tidemark.ErrNewerFormat] for a kind of change that this version of the SDK does not know.
+// another history, [tidemark.ErrArchiveDamaged] if the message of the next change is in a lost or
+// damaged object, and [tidemark.ErrNewerFormat] for a kind of change that this version of the SDK
+// does not know.
 func (f *Changes) Next(ctx context.Context) (ChangeBatch, error) {
 	select {
 	case batch, ok := <-f.batches:

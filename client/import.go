@@ -32,8 +32,8 @@ type Imported struct {
 // message has no SeqID until its revision entry is imported too. A compacted revision entry equals
 // the original. Entries of inboxes cannot be imported.
 //
-// Messages keep their ExpiresAt and Thread, and the timeline's timer does not apply to them. A cluster below feature
-// level 20 refuses an expiry, and knows a thread only by its tag. From that level on, a redacted message stays Silent.
+// Messages keep their ExpiresAt and Thread, and the timeline's timer does not apply to them. A redacted message stays
+// Silent.
 //
 // If a message has a Digest, it must equal the digest that the message gets here. That proves that
 // the whole timeline up to it equals the original.
@@ -76,8 +76,8 @@ func (c *Client) ImportTrimmed(ctx context.Context, timeline tidemark.TimelineID
 }
 
 // ImportMarks marks a timeline as read up to a SeqID, with all its threads and mentions, for 1 to 1,000 users. It
-// passes over those who are no participants, and lowers no mark. It needs the verb ack-any. It is
-// idempotent, and a call that fails may have raised some of the marks.
+// passes over those who are no participants, and lowers no mark. It needs the verb ack-any. It is idempotent, and a
+// call that fails may have raised some of the marks.
 func (c *Client) ImportMarks(
 	ctx context.Context, timeline tidemark.TimelineID, read tidemark.SeqID, users ...tidemark.Principal,
 ) error {

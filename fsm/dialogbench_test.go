@@ -164,7 +164,7 @@ func updateOf(user tidemark.Principal, update tidemark.DialogUpdate) []byte {
 	return UpdateDialogs{User: user, Items: []DialogItem{{DialogUpdate: update}}}.Encode()
 }
 
-// settingOf mutes as a released device does.
+// settingOf mutes by a message in the settings.
 func settingOf(user tidemark.Principal, id tidemark.TimelineID, message string, muted bool) []byte {
 	d := draft("settings/"+string(user), message, fmt.Sprint(muted))
 	d.Type = "mute/" + string(id)

@@ -76,7 +76,7 @@ func (g generator) aboutDialogs(b *bench, level16 bool) []byte {
 	return a.Encode()
 }
 
-// recount compares a copy with the messages, the participants and the cursors that released programs read.
+// recount compares a copy with the messages, the participants and the cursors.
 func (c *dialogCopy) recount(b *bench) {
 	b.t.Helper()
 	for id, d := range c.dialogs {

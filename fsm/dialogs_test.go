@@ -170,7 +170,7 @@ func TestAConversationWithoutFanOutKeepsNoInbox(t *testing.T) {
 	}
 }
 
-// Below the level, the result must be that of the released nodes, which apply the same log.
+// Below the level, the result must be the one that stored logs had when they were written.
 func TestTheRemovalOfANonParticipantTakesItsInboxOnlyFromLevelDialogsOn(t *testing.T) {
 	t.Parallel()
 	for level, want := range map[uint32]string{LevelDialogs - 1: "[inbox/bob inbox/dan]", LevelDialogs: "[inbox/bob]"} {

@@ -23,7 +23,7 @@ func (b *bench) mustImport(c Import) {
 }
 
 // The original hash of an imported message cannot be verified. It must not make the message pass for a revision, also
-// in the log of an older version.
+// in a log of a lower feature level.
 func TestImportedHashOfARequestIsNoRevision(t *testing.T) {
 	t.Parallel()
 	for _, level := range []uint32{LevelRevisedImports, Level} {

@@ -66,8 +66,7 @@ func TestRules(t *testing.T) {
 	}
 }
 
-// Longer names are refused below feature level 9, as older versions refuse them, and accepted from
-// then on.
+// Longer names are refused below feature level 9, and accepted from then on.
 func TestLongNamesNeedTheirLevel(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("x", rule9NameBytes)

@@ -58,7 +58,7 @@ func (g laggingGroup) Wait(ctx context.Context) (raftlog.Proposal, error) {
 
 const crowded = "conv/crowd"
 
-// crowdWorld has a large conversation whose members are all connected. Every fourth one has a released device layer.
+// crowdWorld has a large conversation whose members are all connected. Every fourth one speaks protocol version 1.
 // The first two users also have conv/pair.
 type crowdWorld struct {
 	*tokenWorld
@@ -73,7 +73,7 @@ type crowdDevice struct {
 	*device
 	name     string
 	released bool
-	// number is that of the last report. unanswered counts the acks of a released device.
+	// number is that of the last report. unanswered counts the acks of a device of version 1.
 	number, unanswered int
 }
 
@@ -197,7 +197,7 @@ func (w *crowdWorld) outlastTimeout() {
 	if more := runtime.NumGoroutine() - before; more > 1000 {
 		w.t.Errorf("%d more goroutines run", more)
 	}
-	// These are the last in the queue. A released device gets its answers in order, so the acks must come first.
+	// These are the last in the queue. In version 1 the answers come in order, so the acks must come first.
 	n := len(w.members)
 	opener, released := w.members[n-2], w.members[n-1]
 	opener.askWithin(lag*3/2, `"open": {"follow": {"timeline": %q, "newest": true}}`, crowded)

@@ -24,8 +24,8 @@ func quietGroup(t *testing.T, members int) *tokenWorld {
 	return w
 }
 
-// released returns a session that has begun as a released device layer does, and has made some requests.
-func (w *tokenWorld) released(user string, requests ...string) *device {
+// layer returns a session that has begun as a device layer of version 1 does, and has made some requests.
+func (w *tokenWorld) layer(user string, requests ...string) *device {
 	d := w.site.connect(`"token": %q, "device": "d"`, w.token(user, time.Hour))
 	d.ok(`"list_cursors": {"reader": %q, "timelines": ["inbox/%[1]s"]}`, user)
 	for _, request := range requests {
@@ -50,10 +50,10 @@ func (w *world) like(users int) {
 	must.Get(last.Wait(within(w.t)))
 }
 
-func TestOnlyReleasedDeviceLayersGetTheReactionsOfAGap(t *testing.T) {
+func TestOnlyDeviceLayersOfVersion1GetTheReactionsOfAGap(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := quietGroup(t, 4)
-		ann, bob := w.released("ann", fmt.Sprintf(followInbox, "ann")), w.released("bob", fmt.Sprintf(followInbox, "bob"))
+		ann, bob := w.layer("ann", fmt.Sprintf(followInbox, "ann")), w.layer("bob", fmt.Sprintf(followInbox, "bob"))
 		present := w.settled("u2", `"sync_dialogs": {"user": "u2"}, "frames": [{"id": 8, `+followInbox+`}]`, "u2")
 		raw := w.site.connect(`"token": %q, "device": "d"`, w.token("u3", time.Hour))
 		raw.ok(followInbox, "u3")
@@ -86,13 +86,13 @@ func TestGapsAreSuppliedUpToARemoval(t *testing.T) {
 			w.like(1)
 			w.post("ann")
 		}
-		bob := w.released("bob")
+		bob := w.layer("bob")
 		bob.ok(`"subscribe": {"timelines": [{"timeline": "inbox/bob", "after_seq_id": 1}]}`)
 		bob.parts, bob.news = bob.news, nil
 		bob.wants("messages inbox/bob:2; messages conv/1:2; messages inbox/bob:3 after 1; messages conv/1:4; " +
 			"messages inbox/bob:4 after 3 inbox/bob:5; caught_up")
 
-		bob = w.released("bob")
+		bob = w.layer("bob")
 		for after, want := range []string{"; 1 true", "messages conv/1:2; 1 true", "messages conv/1:4; 2 false"} {
 			bob.news = nil
 			pulled := bob.ask(`"sync": {"reader": "bob", "have": [{"timeline": "inbox/bob", "after_seq_id": %d, `+
@@ -111,7 +111,7 @@ func TestGapsAreSuppliedUpToARemoval(t *testing.T) {
 func TestASubscriptionBringsAGapUnlessARemovalEndsIt(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := quietGroup(t, 2)
-		bob := w.released("bob", fmt.Sprintf(followInbox, "bob"), followAll)
+		bob := w.layer("bob", fmt.Sprintf(followInbox, "bob"), followAll)
 		w.like(1)
 		bob.wants("messages conv/1:2")
 		w.post("ann")
@@ -134,7 +134,7 @@ func TestASubscriptionBringsAGapUnlessARemovalEndsIt(t *testing.T) {
 func TestAGapIsSuppliedIfTheSubscriptionHasSkippedIt(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := quietGroup(t, 2)
-		bob := w.released("bob", fmt.Sprintf(followInbox, "bob"), followAll)
+		bob := w.layer("bob", fmt.Sprintf(followInbox, "bob"), followAll)
 		relieve := w.site.congest("bob")
 		w.like(1)
 		time.Sleep(time.Second) // of virtual time
@@ -174,7 +174,7 @@ func TestNoInboxEntryPassesAGapThatCannotBeRead(t *testing.T) {
 			}
 			return nil
 		})
-		bob := w.released("bob", fmt.Sprintf(followInbox, "bob"))
+		bob := w.layer("bob", fmt.Sprintf(followInbox, "bob"))
 		fails.Store(true)
 		w.like(1)
 		w.post("ann")

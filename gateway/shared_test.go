@@ -278,7 +278,7 @@ func TestAcknowledgementsRideAlong(t *testing.T) {
 	})
 }
 
-// A node with interceptors does not know the stream, like one of an older version.
+// A node with interceptors does not offer the stream.
 func TestWithoutASharedStreamCallsGoAlone(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newTokenWorld(t, 1, func(_ string, o *rpc.Options) {

@@ -128,7 +128,7 @@ func TestNoFrameNamesAnotherSubscriber(t *testing.T) {
 		w.react("secret", 1)
 		const open, watch = `"open": {"follow": {"timeline": "conv/1"}}`, `"watch": {"receipts": ["conv/1"]}`
 		ann, bob := w.signedIn("ann", open), w.signedIn("bob", open)
-		old := w.released("cy", fmt.Sprintf(followInbox, "cy"), watch)
+		old := w.layer("cy", fmt.Sprintf(followInbox, "cy"), watch)
 		w.react("secret", w.post("ann").SeqID)
 		w.react("bob", 1)
 		w.post("ann", "@cy")
@@ -155,7 +155,7 @@ func TestNoFrameNamesAnotherSubscriber(t *testing.T) {
 			t.Errorf("the subscriber gets %d of %d entries: %v", pushed, len(stored), frames)
 		}
 		if frames, named := old.heard(); named || !strings.Contains(fmt.Sprint(frames), "react/3/like") {
-			t.Errorf("a released device gets %v", frames)
+			t.Errorf("a device of version 1 gets %v", frames)
 		}
 	})
 }
@@ -173,7 +173,7 @@ func TestBecomingASubscriberEndsTheViewOfAGroup(t *testing.T) {
 			bubble.Run(t, func(t *testing.T) {
 				w := offers(t)
 				w.change(change[0])
-				follower, watcher := w.settled("bob", followAll), w.released("cy", `"watch": {"receipts": ["conv/1"]}`)
+				follower, watcher := w.settled("bob", followAll), w.layer("cy", `"watch": {"receipts": ["conv/1"]}`)
 				w.change(change[1])
 				w.react("secret", 1)
 				frames, named := follower.heard()

@@ -67,9 +67,9 @@ func TestDeletedGroupIsCountedOutWithoutASearch(t *testing.T) {
 	}
 }
 
-// An older version has left deleted and withheld messages unread, and has said that all is settled. After the upgrade
+// A store of a lower level counts deleted and withheld messages as unread, and says that all is settled. Once raised,
 // each leader continues where the last one has stopped.
-func TestCountsOfAnOlderVersionAreRepairedOnce(t *testing.T) {
+func TestCountsOfALowerLevelAreRepairedOnce(t *testing.T) {
 	t.Parallel()
 	s := roomyStore(t)
 	n := &soleNode{store: s, machine: fsm.New(s, fsm.Options{}), now: time.Unix(1_800_000_000, 0)}

@@ -85,7 +85,7 @@ func TestOnlyAMissedChangeVouchesForAnotherDataDirectory(t *testing.T) {
 		"only a lost disk":    {says(5, 40, "new"), says(5, 40, "new"), nil},
 		"witnesses disagree":  {says(30, 40, "new"), says(30, 40, "old"), nil},
 		"behind this node":    {says(10, 15, "new"), says(10, 15, "new"), nil},
-		"older versions":      {says(0, 40, ""), says(0, 40, ""), nil},
+		"no index":            {says(0, 40, ""), says(0, 40, ""), nil},
 	} {
 		if got := reportedIncarnations(map[string]peer.Info{"a": c.a, "b": c.b}, 5, 20); !maps.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/hashicorp/raft"
 
 	"tidemark"
 	"tidemark/internal/raftlog/cluster"
@@ -15,16 +16,14 @@ import (
 	"tidemark/raftnode/peer"
 )
 
-// Levels describes the feature levels of the state machine. A level stands for commands at which a
-// program with a lower one would stop. The leader therefore raises the
-// level only when every member has reported that it supports it. Commands of a level may be
-// proposed only once the state machine has that level. The level is part of the log and never
-// decreases.
+// Levels describes the feature levels of the state machine. A level stands for commands at which a program with a lower
+// one would stop. The leader therefore raises the level only as far as all members support it. Commands of a level may
+// be proposed only once the state machine has that level. The level is part of the log and never decreases.
 type Levels struct {
 	// Supported is the highest level that this program understands.
 	Supported uint32
-	// Base is the level that every member must support. A member that does not answer is taken to support it, so that it
-	// cannot keep a majority from serving. One that does not support it stops at the entry that raises the level.
+	// Base is the level that every member must support. While a majority answers, a silent member is taken to support
+	// it, so that it cannot keep them from serving. One that does not support it stops at the entry that raises it.
 	Base uint32
 	// InForce returns the level of the state machine.
 	InForce func() uint32
@@ -96,18 +95,43 @@ func (u *upgrader) raiseLevel() {
 func (u *upgrader) commonLevel() uint32 {
 	c := u.members.configuration()
 	infos := u.peers.survey(u.ctx, c)
-	level := u.cfg.Levels.Supported
+	infos[u.cfg.NodeID] = peer.Info{Level: u.cfg.Levels.Supported}
+	return u.cfg.Levels.common(c, infos)
+}
+
+// common is commonLevel for the answers of a survey. It is 0 unless a majority of the voters has answered: the entry
+// would wait in the log, and might stop that majority when it returns.
+func (l *Levels) common(c raft.Configuration, infos map[string]peer.Info) uint32 {
+	level, lead := l.Supported, 0
 	for _, server := range c.Servers {
-		if string(server.ID) == u.cfg.NodeID {
-			continue
-		}
 		info, answered := infos[string(server.ID)]
+		vote := 1
 		if !answered {
-			info.Level = u.cfg.Levels.Base
+			info.Level, vote = l.Base, -1
+		}
+		if server.Suffrage == raft.Voter {
+			lead += vote
 		}
 		level = min(level, info.Level)
 	}
+	if lead <= 0 {
+		return 0
+	}
 	return level
+}
+
+// notServing returns an error if a member that answers keeps the cluster below Base.
+func (l *Levels) notServing(members []cluster.Member, infos map[string]peer.Info) error {
+	if l.InForce == nil || l.InForce() >= l.Base {
+		return nil
+	}
+	for _, m := range members {
+		if m.Reachable && infos[m.ID].Level < l.Base {
+			return fmt.Errorf("%s runs version %s, which is too old to serve beside this one; upgrade all nodes",
+				m.ID, m.Version)
+		}
+	}
+	return nil
 }
 
 // heldBy says which members keep the cluster below the level that this program supports. It is empty if none does.
@@ -156,9 +180,8 @@ func (c *Config) canName() bool {
 	return levels.Name != nil && levels.InForce() >= levels.NamedFrom && c.Machine.Applied().History.Cluster.IsZero()
 }
 
-// nameCluster gives the cluster an id if its data is from below Levels.NamedFrom, and has none. Once
-// the state machine has the id, the node records
-// it in its directory.
+// nameCluster gives the cluster an id if its data is from below Levels.NamedFrom, and has none. Once the state machine
+// has the id, the node records it in its directory.
 func (u *upgrader) nameCluster() {
 	for {
 		changed := u.leader.changes()

@@ -2,14 +2,35 @@ package raftnode
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/hashicorp/raft"
+
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/raftnode/peer"
 )
+
+// A new leader whose two followers are silent for a moment must not propose a level at which both may stop.
+func TestASilentMajorityIsNotTakenToSupportALevel(t *testing.T) {
+	levels := Levels{Supported: 3, Base: 2}
+	c := raft.Configuration{Servers: []raft.Server{
+		{ID: "n1"}, {ID: "n2"}, {ID: "n3"}, {ID: "far", Suffrage: raft.Nonvoter},
+	}}
+	for answering, want := range map[string]uint32{"n1": 0, "n1 far": 0, "n1 n2": 2, "n1 n2 n3": 2, "n1 n2 n3 far": 3} {
+		infos := map[string]peer.Info{}
+		for id := range strings.FieldsSeq(answering) {
+			infos[id] = peer.Info{Level: 3}
+		}
+		if got := levels.common(c, infos); got != want {
+			t.Errorf("with answers of %s the level is %d, want %d", answering, got, want)
+		}
+	}
+}
 
 // A cluster is raised to a feature level when the last of its members supports it and answers, and
 // not before, except that a silent member does not keep it below the base level.
@@ -45,7 +66,8 @@ func testLevelIsRaisedWhenAllMembersSupportIt(t *testing.T) {
 		t.Errorf("with a member of level 1 the common level is %d", level)
 	}
 	eventually(t, "the status names the member", func() bool {
-		return strings.Contains(c.nodes["n1"].Status(testContext(t)).UpgradeHeld, "too old")
+		s := c.nodes["n1"].Status(testContext(t))
+		return strings.Contains(s.UpgradeHeld, "too old") && strings.Contains(fmt.Sprint(s.NotServing), "n3 runs")
 	})
 	c.stop("n3")
 	eventually(t, "two of three have the base level", func() bool { return raised("n1") == 2 && raised("n2") == 2 })

@@ -104,6 +104,7 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 	s.Standby = n.IsStandby()
 	if n.reads.HasCaughtUp() { // before that, its level may be that of an old entry
 		s.UpgradeHeld = n.cfg.Levels.heldBy(s.Members, infos)
+		s.NotServing = cmp.Or(s.NotServing, n.cfg.Levels.notServing(s.Members, infos))
 	}
 	return s
 }

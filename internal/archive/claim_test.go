@@ -205,7 +205,7 @@ func TestDirectoriesThatMoveOneByOneAreNoCopy(t *testing.T) {
 	})
 }
 
-// Earlier versions have recorded no birth, and a file system may stop telling it.
+// A stored claim may have no birth, and a file system may stop telling it.
 func TestAHomeWithoutItsBirthIsNoCopy(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node) {
 		for _, born := range []int64{0, 7, 0} {

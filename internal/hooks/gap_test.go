@@ -91,8 +91,8 @@ func TestRestoreSendsAGap(t *testing.T) {
 	}
 }
 
-// An older server has stored only a position, which is empty until it has sent something.
-func TestRestoreOfAnOlderStateSendsAGap(t *testing.T) {
+// The stored state has only a position, which is empty until the server has sent something.
+func TestRestoreOfAStateWithoutAFeedSendsAGap(t *testing.T) {
 	for _, empty := range []bool{false, true} {
 		bubble.Subtest(t, fmt.Sprint("empty ", empty), func(t *testing.T) {
 			w := newWorld(t, 1, rpctest.Options{})

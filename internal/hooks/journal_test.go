@@ -8,7 +8,7 @@ import (
 	"tidemark/internal/testbed/bubble"
 )
 
-func TestNoticeOfAnOlderServerIsWithdrawn(t *testing.T) {
+func TestNoticeThatIsStoredAsJSONIsWithdrawn(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newChat(t)
 		w.serve().stop()

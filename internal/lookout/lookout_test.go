@@ -18,7 +18,7 @@ import (
 	"tidemark/internal/testbed/must"
 )
 
-// world is three nodes in virtual time. One that is not in nodes refuses the question, as an older version does.
+// world is three nodes in virtual time. One that is not in nodes refuses the question.
 type world struct {
 	t        *testing.T
 	dir      string

@@ -8,7 +8,7 @@ import (
 	"tidemark/fsm"
 )
 
-// A node of an older release stops at a seed, and a seed that repeats would give the salts back.
+// A node below that level stops at a seed, and a seed that repeats would give the salts back.
 func TestEachEntryGetsItsOwnSeedOnceTheClusterHasTheLevel(t *testing.T) {
 	t.Parallel()
 	cfg, level := DefaultConfig(), fsm.LevelSalts-1

@@ -16,7 +16,7 @@ import (
 	"tidemark/internal/testbed/crashfs"
 )
 
-// commitIntoLog commits a key through the log of the database, synced, as former versions did.
+// commitIntoLog commits a key through the log of the database, synced. A stored directory may have such a log.
 func (db *DB) commitIntoLog(t *testing.T, index uint64, key, value string) {
 	t.Helper()
 	g := db.generation
@@ -72,7 +72,7 @@ func TestDamagedTableIsNotSent(t *testing.T) {
 	}
 }
 
-// TestDamagedLog flips a bit in, cuts and removes the log that a dead process of a former version left, all of
+// TestDamagedLog flips a bit in, cuts and removes the log that a dead process has left, all of
 // it synced. The store is refused, and the log is named, unless nothing was lost.
 func TestDamagedLog(t *testing.T) {
 	t.Parallel()

@@ -24,23 +24,16 @@ type levelGate struct {
 	missed atomic.Pointer[time.Time]
 }
 
-// need refuses what a member could not understand. The node that gets the call asks, so
-// that no call is forwarded to a leader that does not understand it. While an upgrade is
-// incomplete, one call in a while waits, and the others are refused at once.
+// need refuses what a member could not understand. The node that gets the call asks, so that no call is forwarded to a
+// leader that does not understand it. While an upgrade is incomplete, one call in a while waits, and the others are
+// refused at once.
 func (l *levelGate) need(ctx context.Context, level uint32) error {
 	if l.store.Level() >= level {
 		return nil
 	}
-	now := time.Now()
-	if missed := l.missed.Load(); missed == nil || now.Sub(*missed) > needLevelWait {
-		for deadline := now.Add(needLevelWait); l.store.Level() < level && time.Now().Before(deadline); {
-			if !pause.For(ctx, 10*time.Millisecond) {
-				return ctx.Err()
-			}
-		}
-		if l.store.Level() < level {
-			missed := time.Now()
-			l.missed.Store(&missed)
+	if missed := l.missed.Load(); missed == nil || time.Since(*missed) > needLevelWait {
+		if err := l.await(ctx, level); err != nil {
+			return err
 		}
 	}
 	present := l.store.Level()
@@ -58,6 +51,29 @@ func (l *levelGate) need(ctx context.Context, level uint32) error {
 	return fmt.Errorf("%w: the call needs feature level %d, and the cluster has %d; "+
 		"it is raised when each member answers and runs a version that knows it",
 		tidemark.ErrUpgradeIncomplete, level, present)
+}
+
+// await waits a while for a level. Only a wait that the node was ready for from its start counts as in vain: a leader
+// that is elected just before its end has had no time to raise the level.
+func (l *levelGate) await(ctx context.Context, level uint32) error {
+	wasReady := l.node.Ready() == nil
+	for deadline := time.Now().Add(needLevelWait); l.store.Level() < level; {
+		switch {
+		case time.Now().Before(deadline):
+			if !pause.For(ctx, 10*time.Millisecond) {
+				return ctx.Err()
+			}
+		case wasReady:
+			l.missed.Store(new(time.Now()))
+			return nil
+		default:
+			if err := l.node.Ready(); err != nil {
+				return err
+			}
+			wasReady, deadline = true, time.Now().Add(needLevelWait)
+		}
+	}
+	return nil
 }
 
 // admit holds a call back until the cluster has fsm.BaseLevel, so that no handler has to know a lower level.

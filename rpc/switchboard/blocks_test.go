@@ -30,7 +30,7 @@ func (annBlocksBob) DialogUsers(id tidemark.TimelineID, _ tidemark.Principal, _ 
 	return map[tidemark.TimelineID][]tidemark.Principal{"direct": {"ann", "bob"}, "group": {"ann", "bob", "cat"}}[id], nil
 }
 
-func TestAReleasedGatewayGetsNoSignalThatOnlyBlockersWouldGet(t *testing.T) {
+func TestAGatewayThatAppliesNoBlocksGetsNoSignalThatOnlyBlockersWouldGet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := New(0)
 		b.SetBlocks(annBlocksBob{})

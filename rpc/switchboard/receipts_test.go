@@ -37,7 +37,7 @@ func TestRecentItemsAreBounded(t *testing.T) {
 	}
 }
 
-func TestAReleasedGatewayThatWatchesGetsNoPrivateFloor(t *testing.T) {
+func TestAGatewayThatKeepsNoPrivacyGetsNoPrivateFloor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, first := New(0), bobAt("phone", 0)
 		first.Watches = []*pb.WatchChange{{Timeline: "a"}}

@@ -39,7 +39,7 @@ func TestTypingGoesOnlyToGatewaysWithAFollower(t *testing.T) {
 	})
 }
 
-// A released gateway passes on the streamed text of its sessions without asking a node.
+// A gateway may pass on the streamed text of its sessions without asking a node.
 func TestARestrictedGatewayGetsNoRoutedStreamOfAUser(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -55,8 +55,8 @@ type Operation struct {
 	State State `json:"state,omitempty"`
 	// SeqID is that of its entry, once it is Sent.
 	SeqID uint64 `json:"seq_id,omitempty"`
-	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP,
-	// PARTICIPANTS_CHANGED after a restore, INHERITED with a copied store, or OUTDATED for a Leave before a new join.
+	// Reason says why it is not sent again: one of docs/errors.md, GAVE_UP, PARTICIPANTS_CHANGED after a restore,
+	// INHERITED with a copied store, or OUTDATED for a Leave before a new join.
 	// In the event Removed, LEFT says that the cluster has the message, but the user has left before the device got it.
 	Reason string `json:"reason,omitempty"`
 	// Detail is the text that came with the Reason. That of REFUSED is the backend's, and is meant for the user.

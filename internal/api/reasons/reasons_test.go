@@ -33,7 +33,7 @@ func TestEverySentinelIsMapped(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, file := range files {
-		if strings.HasSuffix(file, "_test.go") || filepath.Base(file) == "deprecated.go" { // other names for the same
+		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
 		ast.Inspect(parse(t, file), func(n ast.Node) bool {

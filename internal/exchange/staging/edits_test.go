@@ -7,7 +7,7 @@ import (
 	"tidemark/internal/exchange/staging"
 )
 
-// Earlier releases have stored no hash of the markup.
+// A stored message may have no hash of the markup.
 func TestUneditedWithoutAStoredHash(t *testing.T) {
 	for _, c := range []struct {
 		oldWords, oldBody, words, body, edited string

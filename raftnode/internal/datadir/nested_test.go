@@ -48,7 +48,7 @@ func TestNoNewDirectoryBesideData(t *testing.T) {
 	}
 }
 
-// Earlier versions formed such clusters, which go on. One that has not formed yet does not.
+// Such a cluster goes on if it exists. One that has not formed yet does not.
 func TestDirectoriesThatAreNestedAlready(t *testing.T) {
 	t.Parallel()
 	parent, other := t.TempDir(), t.TempDir()

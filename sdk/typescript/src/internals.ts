@@ -177,6 +177,6 @@ export interface Audience {
   exists?: boolean;
   /** That of the set. While appends report the same one, the participants need not be listed again. */
   version?: number;
-  /** The version of the conversation that `hash` is of. It does the same for all writes, but older servers lack it. */
+  /** The version of the conversation that `hash` is of. It does the same for all writes. */
   participants?: number;
 }

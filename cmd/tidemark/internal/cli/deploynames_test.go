@@ -50,7 +50,7 @@ func TestDeployGivesCertificatesTheirNames(t *testing.T) {
 	s.refuses(`line 16: unknown key "certificate-hosts"`, "", "prefix: conv/", "certificate-hosts: a")
 }
 
-// An earlier release has issued the certificate, with the name of a proxy that only its command line had.
+// The certificate has the name of a proxy, which the file of the deployment lacks.
 func TestDeployAddsTheNameOfTheNodesAndDropsNoOther(t *testing.T) {
 	s := writtenSite(t)
 	authority := must.Get(tls.LoadX509KeyPair(s.in("certs/ca.crt"), s.in("certs/ca.key")))

@@ -226,7 +226,7 @@ func TestMutesAndAlwaysFanOutTravelWithAnExport(t *testing.T) {
 	from.quiet("participants conv/1 --always-fan-out=false")
 	second := from.want(0, "export - --prefix conv/").out
 	if strings.Contains(second, "always_fan_out") {
-		t.Errorf("earlier versions refuse this export:\n%s", second)
+		t.Errorf("the export names a setting that is off:\n%s", second)
 	}
 	for _, mode := range []string{"", " --keep-times=false", " --keep-times"} {
 		to := shellOfNode(t)

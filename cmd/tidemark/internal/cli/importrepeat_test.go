@@ -164,7 +164,7 @@ func TestPersonalChatsOfTwoAccountsStayApart(t *testing.T) {
 			s.want(exit.OK, line+files[0])
 			s.want(exit.Failed, line+files[1], "--prefix of its own")
 
-			// This is how earlier versions have left the timeline.
+			// A stored timeline may have no record of its source.
 			s.quiet("update " + timeline + " --remove tidemark.import.source --remove tidemark.import.version")
 			if name != "notes" {
 				s.want(exit.Failed, line+files[1], "--prefix of its own")

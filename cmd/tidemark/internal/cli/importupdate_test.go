@@ -120,8 +120,8 @@ func TestImportAnew(t *testing.T) {
 	s.quiet(line+" --anew --overrule", "2 messages, 0 of them", "1 participants added")
 }
 
-// Earlier releases have stored ids in mentions, and the summaries of cards.
-func TestImportOverThatOfAnEarlierRelease(t *testing.T) {
+// The stored messages have ids in their mentions, and the summaries of cards.
+func TestImportOverMessagesThatWereRenderedOtherwise(t *testing.T) {
 	t.Parallel()
 	s := shellOfNode(t)
 	old := "import --from csv --keep-times --prefix conv/ " +

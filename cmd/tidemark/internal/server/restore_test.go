@@ -353,8 +353,7 @@ func TestChangeFeedOfARestoredCluster(t *testing.T) {
 	}
 }
 
-// A backup by an older version, of a cluster without a name, can be restored too. The new cluster
-// gets a name.
+// The backup of a cluster without a name can be restored too. The new cluster gets a name.
 func TestRestoreAnOlderBackup(t *testing.T) {
 	s := newSourceOf(t, 1, tidemark.ClusterID{}, fsm.LevelClusterNames-1)
 	for i := range 3 {

@@ -49,7 +49,7 @@ func taggedExport(t *testing.T) string {
 	s.must(s.c.SetParticipants(s.Context(), room, bare.Change(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "bob"}}})))
 	for _, field := range []string{"readers_react", "moderators_mention_all", "lifetime"} {
 		if strings.Contains(string(exportAll(s.Context(), t, s.c)), field) {
-			t.Errorf("the export has %s, which earlier releases refuse", field)
+			t.Errorf("the export has %s, which it does not need", field)
 		}
 	}
 	settings := tidemark.ParticipantChange{ReadersReact: new(true), ModeratorsMentionAll: new(true)}

@@ -108,7 +108,7 @@ func awaitFeatures(ctx context.Context, cluster *localcluster.Cluster) error {
 		return err
 	}
 	defer c.Close()
-	// A new cluster goes to the highest level in one step, and dialogs are the last feature to become usable.
+	// Dialogs are the last feature to become usable.
 	err = cluster.Nodes[0].Process.WaitReady(ctx, func(ctx context.Context) error {
 		if _, err := c.ListDialogs(ctx, localcluster.Admin, ""); errors.Is(err, tidemark.ErrUpgradeIncomplete) {
 			return err
