@@ -137,8 +137,8 @@ type ParticipantChange struct {
 	Messenger bool
 	// AddedBy is the user for whom a backend adds participants. The change fails if a new one has blocked that user.
 	AddedBy Principal
-	// QuietReactions, ReactionLimits and ChannelAbove replace those settings, unless they are nil. ChannelAbove is at
-	// most MaxRecipients.
+	// QuietReactions, ReactionLimits and ChannelAbove change those settings, unless they are nil. ReactionLimits with
+	// one limit keep the other, and empty ones remove both. ChannelAbove is at most MaxRecipients.
 	QuietReactions *bool
 	ReactionLimits *ReactionLimits
 	ChannelAbove   *uint64

@@ -136,6 +136,7 @@ var (
 	ackAsUser    = Ack{Reader: "bob", Items: []AckItem{{Timeline: "conv/1", Read: seq(3), Binding: query.InConversations}}}
 	recallAsUser = Revise{Draft: someRecall.Draft, SeqID: 301, Redact: true, AsUser: true}
 	partialEdit  = Revise{Draft: someRecall.Draft, SeqID: 301, Partial: &PartialEdit{true, true, []string{"a", "b"}}}
+	oneLimit     = SetParticipants{Timeline: "c", KeepLimit: true}
 	dialogAsUser = UpdateDialogs{User: "bob", Items: []DialogItem{{Binding: query.InConversations}}}
 	grantAsUser  = ChangeAccess{AccessChange: tidemark.AccessChange{
 		Action: tidemark.GrantVerbs, Grant: tidemark.Grant{Subject: "frontend", Verbs: tidemark.VerbRead, AsUser: true},
@@ -217,6 +218,7 @@ var golden = []struct {
 	{"ack-as-user", ackAsUser.Encode(), command{kind: kindAck, ack: ackAsUser}},
 	{"revise-as-user", recallAsUser.Encode(), command{kind: kindRevise, revise: recallAsUser}},
 	{"revise-partial", partialEdit.Encode(), command{kind: kindRevise, revise: partialEdit}},
+	{"set-participants-one-limit", oneLimit.Encode(), command{kind: kindParticipants, participants: &oneLimit}},
 	{"update-dialogs-as-user", dialogAsUser.Encode(), command{kind: kindUpdateDialogs, updateDialogs: &dialogAsUser}},
 	{"change-access-as-user", grantAsUser.Encode(), command{kind: kindChangeAccess, changeAccess: &grantAsUser}},
 	{"append-bound", boundAppend.Encode(), command{kind: kindAppend, append: boundAppend}},

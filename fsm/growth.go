@@ -112,7 +112,7 @@ func (s scale) participantsGrowth(c *SetParticipants, e *query.Extent) raftlog.G
 		return raftlog.Adds
 	}
 	before, err := s.store.SettingsOf(c.Timeline)
-	after := settingsAfter(before, &c.Change, s.store.Level())
+	after := c.settingsAfter(before, s.store.Level())
 	creates := e.First == 0 && (after != before || founds(&before, &c.Change, s.store.Level()))
 	fillsSet := before.WithoutFanOut && !after.WithoutFanOut
 	if err != nil || creates || fillsSet {

@@ -24,6 +24,8 @@ type SetParticipants struct {
 	// Actor is who makes the change, for the change feed. It may be empty. A name needs LevelDialogs, as do
 	// Change.AlwaysFanOut and the MarkRead of a join.
 	Actor tidemark.Principal
+	// KeepLimit keeps the limit that Change.ReactionLimits lacks. It needs LevelPartialEdits.
+	KeepLimit bool
 }
 
 // SetParticipantsResult is the outcome of a SetParticipants.
@@ -67,6 +69,7 @@ func (s *SetParticipants) fields(c *coder.Coder) {
 		coder.Number(c, 2, &limits.PerUser)
 	}
 	coder.Optional(c, 19, &s.Change.ChannelAbove)
+	coder.Flag(c, 20, &s.KeepLimit)
 }
 
 // participantPlan is what a SetParticipants will do, decided before anything is written.
@@ -133,7 +136,7 @@ func (t *transition) planParticipants(c *SetParticipants) (p participantPlan, er
 		return p, refuse(&tidemark.VersionConflictError{Expected: *expected, Version: p.before.Version})
 	}
 	p.founds = founds(&p.before, change, t.batch.Level())
-	p.after = settingsAfter(p.before, change, t.batch.Level())
+	p.after = c.settingsAfter(p.before, t.batch.Level())
 	if err := t.planEdits(c, &p); err != nil {
 		return p, err
 	}

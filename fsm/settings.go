@@ -32,10 +32,11 @@ func founds(before *tidemark.Conversation, change *tidemark.ParticipantChange, l
 		(len(change.Add) > 0 || change.Messenger || settings.AnyNamed(change))
 }
 
-// settingsAfter returns a conversation with the settings that a change gives it at a feature level.
-func settingsAfter(c tidemark.Conversation, change *tidemark.ParticipantChange, level uint32) tidemark.Conversation {
-	before := c
+// settingsAfter returns a conversation with the settings that the command gives it at a feature level.
+func (s *SetParticipants) settingsAfter(c tidemark.Conversation, level uint32) tidemark.Conversation {
+	before, change := c, &s.Change
 	applyNamed(&c, change)
+	c.ReactionLimits = before.ReactionLimits
 	if change.Messenger || founds(&before, change, level) {
 		c.CollapsedThreads = true
 		c.PrivateDeletions = true
@@ -48,7 +49,11 @@ func settingsAfter(c tidemark.Conversation, change *tidemark.ParticipantChange, 
 	if level >= LevelDelivery && before.WithoutFanOut && !c.WithoutFanOut { // a channel becomes a group
 		c.AlwaysFanOut = true
 	}
+	kept := c.ReactionLimits
 	applyNamed(&c, change) // what the change names wins
+	if l := &c.ReactionLimits; s.KeepLimit {
+		l.Keys, l.PerUser = cmp.Or(l.Keys, kept.Keys), cmp.Or(l.PerUser, kept.PerUser)
+	}
 	return c
 }
 

@@ -308,7 +308,7 @@ func (s scale) participants(c *SetParticipants) (raftlog.Load, error) {
 // waiting command that does change them counts all participants as joins, which makes this one heavy again.
 func (s scale) repeatsSettings(c *SetParticipants) bool {
 	before, err := s.store.SettingsOf(c.Timeline)
-	return err == nil && before.Version != 0 && settingsAfter(before, &c.Change, s.store.Level()) == before
+	return err == nil && before.Version != 0 && c.settingsAfter(before, s.store.Level()) == before
 }
 
 func (s scale) act(a *Act) raftlog.Load {

@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/wire"
 	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -57,6 +58,32 @@ func TestABackwardReadIsAPageOfHistory(t *testing.T) {
 			r.Timeline, r.Start = screenRoom, &pb.ReadRequest_Newest{Newest: true}
 			if page := must(api.Read(ctx, r))(t); len(page.GetMessages()) != 23 {
 				t.Errorf("%v has %d entries", r, len(page.GetMessages()))
+			}
+		}
+	})
+}
+
+func TestOneLimitOfReactionsKeepsTheOther(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c, ctx := startMessenger(t), within(t)
+		type limits = tidemark.ReactionLimits
+		for i, step := range []struct {
+			whole       bool
+			given, want limits
+		}{
+			{false, limits{Keys: "up"}, limits{Keys: "up", PerUser: 8}},
+			{false, limits{PerUser: 2}, limits{Keys: "up", PerUser: 2}},
+			{false, limits{Keys: "down"}, limits{Keys: "down", PerUser: 2}},
+			{true, limits{Keys: "up"}, limits{Keys: "up"}},
+			{false, limits{}, limits{}},
+		} {
+			ctx := ctx
+			if step.whole {
+				ctx = wire.WithWholeEdit(ctx)
+			}
+			change := tidemark.ParticipantChange{ReactionLimits: &step.given}
+			if set := must(c.admin.SetParticipants(ctx, "conv/1", change))(t); set.ReactionLimits != step.want {
+				t.Errorf("step %d leaves %+v, want %+v", i, set.ReactionLimits, step.want)
 			}
 		}
 	})

@@ -15,11 +15,18 @@ import (
 func (s *Server) SetParticipants(
 	ctx context.Context, req *tidemarkv1.SetParticipantsRequest,
 ) (*tidemarkv1.SetParticipantsResponse, error) {
-	return write(ctx, s, req, parseSetParticipants, (*service.Service).SetParticipants, toSetParticipantsResponse,
+	whole := req.GetReactionLimits() != nil && editsWhole(ctx)
+	if whole { // for a leader to which the request is forwarded
+		ctx = wire.WithWholeEdit(ctx)
+	}
+	parse := func(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParticipants, error) {
+		return parseSetParticipants(req, whole)
+	}
+	return write(ctx, s, req, parse, (*service.Service).SetParticipants, toSetParticipantsResponse,
 		(*leaderConnection).SetParticipants)
 }
 
-func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParticipants, error) {
+func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest, whole bool) (*fsm.SetParticipants, error) {
 	c := &fsm.SetParticipants{Timeline: tidemark.TimelineID(req.GetTimeline()), Change: tidemark.ParticipantChange{
 		FanOut: req.FanOut, PrivateReadMarks: req.PrivateReadMarks, ExpectedVersion: req.ExpectedVersion,
 		AlwaysFanOut: req.AlwaysFanOut,
@@ -34,6 +41,7 @@ func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParti
 			return nil, err
 		}
 		c.Change.ReactionLimits = &limits
+		c.KeepLimit = !whole && (limits.Keys == "") != (limits.PerUser == 0)
 	}
 	if req.ChannelAbove != nil {
 		c.Change.ChannelAbove = new(uint64(req.GetChannelAbove()))

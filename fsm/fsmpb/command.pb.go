@@ -1340,8 +1340,10 @@ type SetParticipants struct {
 	QuietReactions   *bool           `protobuf:"varint,17,opt,name=quiet_reactions,json=quietReactions,proto3,oneof" json:"quiet_reactions,omitempty"`
 	ReactionLimits   *ReactionLimits `protobuf:"bytes,18,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
 	ChannelAbove     *uint64         `protobuf:"varint,19,opt,name=channel_above,json=channelAbove,proto3,oneof" json:"channel_above,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Keeps the limit that reaction_limits lacks. It needs feature level 22.
+	KeepLimit     *bool `protobuf:"varint,20,opt,name=keep_limit,json=keepLimit,proto3,oneof" json:"keep_limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SetParticipants) Reset() {
@@ -1505,6 +1507,13 @@ func (x *SetParticipants) GetChannelAbove() uint64 {
 		return *x.ChannelAbove
 	}
 	return 0
+}
+
+func (x *SetParticipants) GetKeepLimit() bool {
+	if x != nil && x.KeepLimit != nil {
+		return *x.KeepLimit
+	}
+	return false
 }
 
 type ReactionLimits struct {
@@ -4590,7 +4599,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10expected_version\x18\x05 \x01(\x04H\x01R\x0fexpectedVersion\x88\x01\x01B\n" +
 	"\n" +
 	"\b_replaceB\x13\n" +
-	"\x11_expected_version\"\xf9\a\n" +
+	"\x11_expected_version\"\xac\b\n" +
 	"\x0fSetParticipants\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\fR\btimeline\x12'\n" +
 	"\x03add\x18\x02 \x03(\v2\x15.tidemark.fsm.v1.JoinR\x03add\x12\x16\n" +
@@ -4612,7 +4621,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0fquiet_reactions\x18\x11 \x01(\bH\tR\x0equietReactions\x88\x01\x01\x12H\n" +
 	"\x0freaction_limits\x18\x12 \x01(\v2\x1f.tidemark.fsm.v1.ReactionLimitsR\x0ereactionLimits\x12(\n" +
 	"\rchannel_above\x18\x13 \x01(\x04H\n" +
-	"R\fchannelAbove\x88\x01\x01B\n" +
+	"R\fchannelAbove\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"keep_limit\x18\x14 \x01(\bH\vR\tkeepLimit\x88\x01\x01B\n" +
 	"\n" +
 	"\b_fan_outB\x15\n" +
 	"\x13_private_read_marksB\x13\n" +
@@ -4624,7 +4635,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\a_directB\x14\n" +
 	"\x12_private_deletionsB\x12\n" +
 	"\x10_quiet_reactionsB\x10\n" +
-	"\x0e_channel_above\"?\n" +
+	"\x0e_channel_aboveB\r\n" +
+	"\v_keep_limit\"?\n" +
 	"\x0eReactionLimits\x12\x12\n" +
 	"\x04keys\x18\x01 \x01(\fR\x04keys\x12\x19\n" +
 	"\bper_user\x18\x02 \x01(\x04R\aperUser\"m\n" +

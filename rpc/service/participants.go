@@ -29,6 +29,9 @@ func (s *Service) SetParticipants(ctx context.Context, c *fsm.SetParticipants) (
 		c.Actor = p.Principal()
 		return setsParticipants(p, c, set.Left)
 	})
+	if err == nil && c.KeepLimit { // below that level, a change replaces both limits
+		c.KeepLimit, err = s.hasLevel(ctx, fsm.LevelPartialEdits)
+	}
 	if err != nil {
 		return set, err
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // The value EditWhole in the header EditKey stands for RevisedContent.replace. Nodes of 0.6 refuse that field, but they
-// ignore the header, and replace the content anyway.
+// ignore the header, and replace the content anyway. In SetParticipants it has reaction_limits replace both limits.
 const EditKey, EditWhole = "tidemark-edit", "whole"
 
 // WithWholeEdit returns the context of a call with that header.

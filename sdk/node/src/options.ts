@@ -263,7 +263,7 @@ export interface ParticipantsChange {
   privateDeletions?: boolean;
   /** Delivers a reaction only to its sender and to the author of its message. By default the setting stays. */
   quietReactions?: boolean;
-  /** Replaces the allowed keys, and how many reactions a user may have on one message. `{}` ends both limits. */
+  /** The allowed keys, and a user's most reactions on one message. One alone keeps the other. `{}` ends both. */
   reactionLimits?: { keys?: readonly string[]; perUser?: number };
   /** A join that brings more participants than this turns fan-out off. 0 means never. By default the setting stays. */
   channelAbove?: number;

@@ -77,6 +77,9 @@ func TestSettingsOfLargeConversations(t *testing.T) {
 	s.matches("participants conv/1 --reaction-key up --reaction-key down --reactions-per-user 1 --channel-above 5", ` 5 1 up down$`)
 	s.matches("participants conv/1 --reactions-per-user 2", ` 5 2 up down$`)
 	s.matches("participants conv/1 --reaction-key up", ` 5 2 up$`)
+	s.matches("participants conv/1 --reactions-per-user 0", ` 5 0 up$`)
+	s.matches("participants conv/1 --reaction-key= --reactions-per-user 3", ` 5 3 -$`)
+	s.matches("participants conv/2 --add ann --reaction-key up", ` 8 up$`)
 	s.quiet("participants conv/1 --quiet-reactions=false --reaction-key= --reactions-per-user 0 --channel-above 0 -o jsonl",
 		`"quiet_reactions":false,"channel_above":0}`)
 	s.want(2, "participants conv/1 --reactions-per-user 33", "limit is 32")

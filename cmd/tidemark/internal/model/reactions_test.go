@@ -50,9 +50,12 @@ func switchQuiet(on bool) func(*world) bool {
 func reactToLimit(w *world) bool {
 	s, u := w.live, pick(w, users)
 	r, keys := w.someRoomOf(u), []string{"👍", "a/b", "🎉"}
-	r.limits = must(tidemark.NewReactionLimits(1+w.Uint32N(2), pick(w, [][]string{nil, keys})...))
+	given := must(tidemark.NewReactionLimits(1+w.Uint32N(2), pick(w, [][]string{nil, keys})...))
+	if r.limits.PerUser = given.PerUser; given.Keys != "" {
+		r.limits.Keys = given.Keys
+	}
 	w.log(s, "%s allows each user %d reactions of %q", r.id, r.limits.PerUser, r.limits.KeyList())
-	must(s.admin.SetParticipants(w.ctx, r.id, tidemark.ParticipantChange{ReactionLimits: new(r.limits)}))
+	must(s.admin.SetParticipants(w.ctx, r.id, tidemark.ParticipantChange{ReactionLimits: &given}))
 	s.post(w, r, pick(w, r.users()))
 	w.settle()
 	target := r.last()

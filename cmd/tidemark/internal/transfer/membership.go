@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/settings"
+	"tidemark/internal/api/wire"
 )
 
 // versionAttribute of a timeline has the version of the participants that an import has left. While that is their
@@ -111,7 +112,7 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 
 // send makes a change, and records that an import has made it.
 func (m *membership) send(ctx context.Context, change tidemark.ParticipantChange) error {
-	set, err := m.c.SetParticipants(ctx, m.id, change)
+	set, err := m.c.SetParticipants(wire.WithWholeEdit(ctx), m.id, change) // a file has both limits of reactions
 	if err != nil {
 		return err
 	}

@@ -446,10 +446,10 @@ class AsyncClient(Dialogs):
         the other, and `private_deletions` hides who has cleared the conversation. The call fails if a new participant
         has blocked `added_by`.
 
-        `quiet_reactions` delivers a reaction only to its sender and the author, and `reaction_limits` replaces the
-        limits of reactions. A conversation without `fan_out` is a channel. A join that brings more participants than
-        `channel_above` makes it one. A new conversation has all settings that a messenger should have, unless the call
-        sets them otherwise. `messenger` gives them to an older one.
+        `quiet_reactions` delivers a reaction only to its sender and the author, and `reaction_limits` changes the
+        limits that it has, or removes both if it is empty. A conversation without `fan_out` is a channel. A join that
+        brings more participants than `channel_above` makes it one. A new conversation has all settings that a messenger
+        should have, unless the call sets them otherwise. `messenger` gives them to an older one.
         """
         request = pb.SetParticipantsRequest(
             timeline=timeline,

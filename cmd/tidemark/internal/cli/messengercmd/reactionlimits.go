@@ -9,6 +9,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/internal/api/wire"
 )
 
 // allowedKeys returns those of --reaction-key. An empty key that stands alone allows all.
@@ -19,10 +20,15 @@ func (f *participantFlags) allowedKeys() []string {
 	return f.reactionKeys
 }
 
-// keepOtherLimit completes limits of which the command names only one, because a request replaces both.
+// keepOtherLimit serves a command that removes a limit. Its request must replace both, so it gets the other limit as
+// that is now. A command that only sets limits leaves it to the cluster to keep the other.
 func keepOtherLimit(cmd *cobra.Command, a *kit.App, id tidemark.TimelineID, limits *tidemark.ReactionLimits) error {
 	keys, perUser := cmd.Flags().Changed("reaction-key"), cmd.Flags().Changed("reactions-per-user")
-	if keys == perUser {
+	if removes := (keys && limits.Keys == "") || (perUser && limits.PerUser == 0); !removes {
+		return nil
+	}
+	cmd.SetContext(wire.WithWholeEdit(cmd.Context()))
+	if keys && perUser {
 		return nil
 	}
 	return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {

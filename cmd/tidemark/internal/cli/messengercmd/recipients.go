@@ -20,7 +20,7 @@ func recipientsCommand(a *kit.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recipients TIMELINE",
 		Short: "List or change the recipient set of a timeline",
-		Long: `List the recipient set of a timeline: the inboxes that "append --fan-out" delivers to. With --add,
+		Long: `List the recipient set of a timeline: the inboxes that its appends are delivered to. With --add,
 --remove or --replace, change the set instead, in one step of at most 1,000 inboxes.
 
 The cluster refuses a change that drops the inbox of a participant. To take a user out of a
