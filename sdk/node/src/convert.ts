@@ -26,7 +26,7 @@ export interface Edit extends Partial<Pick<Draft, "payload" | "type" | "attribut
 
 export function contentOf(edit: Loose<Edit>): pb.RevisedContent {
   const { type, payload, tags, removeAttributes, replace } = edit;
-  return {
+  const content = {
     type: type ?? undefined,
     payload: payload === undefined || payload === null ? undefined : toPayload(payload),
     // An empty attribute removes the tags.
@@ -34,6 +34,12 @@ export function contentOf(edit: Loose<Edit>): pb.RevisedContent {
     removeAttributes: [...(removeAttributes ?? [])],
     replace: replace ?? false,
   };
+  const names = content.type !== undefined || Object.keys(content.attributes).length > 0;
+  if (names && content.payload === undefined && !content.replace && content.removeAttributes.length === 0) {
+    // A cluster that cannot merge refuses this, and would else erase the payload.
+    content.removeAttributes.push("tidemark.none");
+  }
+  return content;
 }
 
 export function revisionOf(revision: Loose<Revision>): Request<"revise"> {

@@ -8,7 +8,9 @@ test("an edit sends only what it names", async (t) => {
   for (const [given, sent] of [
     [{ payload: "x" }, { payload: Buffer.from("x") }],
     [{ payload: "", type: "" }, { payload: empty, type: "" }],
-    [{ tags: [] }, { attributes: { "tidemark.tags": "" } }],
+    [{ tags: [] }, { attributes: { "tidemark.tags": "" }, removeAttributes: ["tidemark.none"] }],
+    [{ type: "file" }, { type: "file", removeAttributes: ["tidemark.none"] }],
+    [{}, {}],
     [{ removeAttributes: ["file"] }, { removeAttributes: ["file"] }],
     [{ replace: true }, { replace: true }],
   ]) {

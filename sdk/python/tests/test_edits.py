@@ -9,7 +9,9 @@ from tidemark import pb
     [
         ({"payload": "x"}, pb.RevisedContent(payload=b"x")),
         ({"payload": "", "type": ""}, pb.RevisedContent(payload=b"", type="")),
-        ({"tags": []}, pb.RevisedContent(attributes={"tidemark.tags": ""})),
+        ({"tags": []}, pb.RevisedContent(attributes={"tidemark.tags": ""}, remove_attributes=["tidemark.none"])),
+        ({"type": "file"}, pb.RevisedContent(type="file", remove_attributes=["tidemark.none"])),
+        ({}, pb.RevisedContent()),
         ({"remove_attributes": ["file"]}, pb.RevisedContent(remove_attributes=["file"])),
         ({"replace": True}, pb.RevisedContent(replace=True)),
     ],

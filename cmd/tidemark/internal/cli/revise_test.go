@@ -4,7 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"tidemark/fsm"
+	"tidemark/rpc"
 	"tidemark/rpc/rpctest"
+	"tidemark/rpc/service"
 )
 
 func TestReviseChangesWhatItNames(t *testing.T) {
@@ -28,5 +31,21 @@ func TestReviseChangesWhatItNames(t *testing.T) {
 		if got := fmt.Sprintf("%s|%s|%v", m.Type, m.Payload, m.Attributes); err != nil || got != step.want {
 			t.Errorf("%q leaves %s, %v, want %s: %+v", step.args, got, err, step.want, outcome)
 		}
+	}
+}
+
+type atBaseLevel struct{ service.Store }
+
+func (atBaseLevel) Level() uint32 { return fsm.BaseLevel }
+
+func TestReviseKeepsThePayloadAndATypeDuringAnUpgrade(t *testing.T) {
+	t.Parallel()
+	options := rpctest.Options{Server: func(_ string, o *rpc.Options) { o.Store = atBaseLevel{o.Store} }}
+	s := &shell{t: t, endpoint: rpctest.Start(t, 1, options).Addresses()[0]}
+	s.quiet("append t teh")
+	s.quiet("revise t 1 the")
+	s.want(1, "revise t 1 --attribute a=b", "--replace")
+	if m, err := s.client().Get(t.Context(), "t", 1); err != nil || m.Type != "text" || string(m.Payload) != "the" {
+		t.Errorf("the message is %+v, %v", m, err)
 	}
 }

@@ -296,12 +296,12 @@ class AsyncClient(Dialogs):
 
         An empty payload, type or list of tags clears that part. Other attributes than the named ones stay.
         """
+        attributes, remove = retagged(attributes, tags), list(remove_attributes)
+        if payload is None and not replace and not remove and (type is not None or attributes):
+            remove = ["tidemark.none"]  # a cluster that cannot merge refuses this, and would else erase the payload
+        data = None if payload is None else to_bytes(payload)
         content = pb.RevisedContent(
-            type=type,
-            payload=None if payload is None else to_bytes(payload),
-            attributes=retagged(attributes, tags),
-            remove_attributes=remove_attributes,
-            replace=replace,
+            type=type, payload=data, attributes=attributes, remove_attributes=remove, replace=replace
         )
         request = pb.ReviseRequest(
             timeline=timeline, seq_id=seq_id, sender=sender, content=content, expected_revision=expected_revision

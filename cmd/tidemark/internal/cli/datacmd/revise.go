@@ -2,6 +2,8 @@ package datacmd
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -88,6 +90,28 @@ func (f *editFlags) options(cmd *cobra.Command) []client.ReviseOption {
 	return options
 }
 
+// send makes the edit. A cluster that cannot merge yet would take it for the whole content, but refuses one that
+// removes an attribute. So an edit that keeps the payload or the type removes an attribute that no message has.
+func (f *editFlags) send(
+	content client.Content, namesType bool, revise func(client.Content, ...client.ReviseOption) error,
+) error {
+	names := content.Payload != nil || namesType || len(content.Attributes) > 0
+	if !names || f.replace || len(f.remove) > 0 || (content.Payload != nil && namesType) {
+		return revise(content)
+	}
+	err := revise(content, client.RemoveAttributes("tidemark.none"))
+	invalid, _ := errors.AsType[*tidemark.InvalidError](err)
+	unknown := invalid != nil && invalid.Field == "content.field 4"
+	if !unknown && !errors.Is(err, tidemark.ErrUpgradeIncomplete) {
+		return err
+	}
+	if content.Payload == nil {
+		return fmt.Errorf("%w: until then, give the whole content and --replace", tidemark.ErrUpgradeIncomplete)
+	}
+	content.Type = "text" // as the command of that cluster's release does
+	return revise(content)
+}
+
 func reviseCommand(a *kit.App) *cobra.Command {
 	var flags reviseFlags
 	var edit editFlags
@@ -116,8 +140,14 @@ timeline, and of each inbox that the message was delivered to.`,
 			}
 			options = append(options, edit.options(cmd)...)
 			return reviseMessage(a, cmd, tidemark.TimelineID(args[0]),
-				func(ctx context.Context, c *client.Client) (client.ReviseResult, error) {
-					return c.Revise(ctx, tidemark.TimelineID(args[0]), seq, content, options...)
+				func(ctx context.Context, c *client.Client) (result client.ReviseResult, err error) {
+					err = edit.send(content, cmd.Flags().Changed("type"),
+						func(content client.Content, more ...client.ReviseOption) (err error) {
+							more = append(more, options...)
+							result, err = c.Revise(ctx, tidemark.TimelineID(args[0]), seq, content, more...)
+							return err
+						})
+					return result, err
 				})
 		},
 	}
