@@ -201,7 +201,7 @@ type reviseDocument struct {
 	Revision   uint64    `json:"revision,string"`
 	MessageID  string    `json:"message_id"`
 	SeqID      uint64    `json:"seq_id,string"`
-	ServerTime time.Time `json:"server_time"`
+	ServerTime time.Time `json:"server_time,omitzero"`
 	Digest     string    `json:"digest"`
 	Duplicate  bool      `json:"duplicate"`
 	Inboxes    int       `json:"inboxes,omitempty"`
