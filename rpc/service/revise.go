@@ -61,14 +61,15 @@ func (s *Service) admitPartial(ctx context.Context, c *fsm.Revise) error {
 	if c.Partial == nil {
 		return nil
 	}
+	if merges, err := s.hasLevel(ctx, fsm.LevelPartialEdits); merges || err != nil {
+		return err
+	}
 	if len(c.Partial.Remove) > 0 {
-		return s.levels.need(ctx, fsm.LevelPartialEdits)
+		return fmt.Errorf("%w: the edit needs feature level %d; until then, give the whole content",
+			tidemark.ErrUpgradeIncomplete, fsm.LevelPartialEdits)
 	}
-	merges, err := s.hasLevel(ctx, fsm.LevelPartialEdits)
-	if !merges {
-		c.Partial = nil
-	}
-	return err
+	c.Partial = nil
+	return nil
 }
 
 // tellsOfMessage reports whether an error of authorizeTarget shows that the message exists: it has listed a timeline in
