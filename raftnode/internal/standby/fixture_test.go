@@ -77,3 +77,17 @@ func TestFilesOfLevel21(t *testing.T) {
 		t.Errorf("the verdicts are %+v", v.record)
 	}
 }
+
+const level22Fixture = "testdata/level-22"
+
+var writeLevel22 = flag.Bool("write-level-22", false, "write "+level22Fixture+" if it does not exist")
+
+func TestFilesOfLevel22(t *testing.T) {
+	want := Contact{Home: 14, Born: 1_799_118_720_000_000_001}
+	if *writeLevel22 && os.Mkdir(level22Fixture, 0o755) == nil {
+		t.Log(Mark(level22Fixture, want))
+	}
+	if got, marked, err := ReadMark(level22Fixture); got != want || !marked {
+		t.Errorf("the mark is %v: %v", got, err)
+	}
+}
