@@ -15,13 +15,14 @@ import (
 var (
 	flagSet   = regexp.MustCompile(`(?i)^(t|true|y|yes|deleted|\x01|0x0?1|0*[1-9]\d*(\.\d*)?)$`)
 	flagClear = regexp.MustCompile(`(?i)^(|f|false|n|no|null|none|\x00|\\0|0x0?0|0+(\.0*)?|0000-00-00.*|-?infinity)$`)
+	// never has the first day of 1970 and the last of 9999 as numbers. largest has the limits of integers.
+	never   = regexp.MustCompile(`^((19700101|99991231)(\d{6})?|253402[23]\d{5}(\d{3})*)$`)
+	largest = []string{"2147483647", "4294967295", "9223372036854775807", "18446744073709551615"}
 )
 
-// markNames are the folded names of columns that probably mark deleted messages, or members who have left.
-var markNames = []string{
-	"deleted", "isdeleted", "deletedat", "deleteat", "deletedon", "removed", "isremoved", "removedat",
-	"leftat", "hasleft",
-}
+// markName matches the folded names of columns that probably mark deleted messages, or members who have left.
+var markName = regexp.MustCompile(
+	`^(is|has|was|soft|date)?(deleted?|deletion|removed|left)(at|on|by|ts|date|time|timestamp|flag)?$`)
 
 // possibleMarks returns the unused columns with such a name, unless --map decides. They are not taken by their names,
 // because a mark makes --update redact a message.
@@ -30,7 +31,7 @@ func (m *mapping) possibleMarks() []int {
 		return nil
 	}
 	return find(m.header, func(heading string) bool {
-		return slices.Contains(markNames, fold(heading)) && slices.Contains(m.unused(), heading)
+		return markName.MatchString(fold(heading)) && slices.Contains(m.unused(), heading)
 	})
 }
 
@@ -54,10 +55,12 @@ func (m *mapping) deleted(fields []field) (bool, error) {
 // markOf reads a flag or a date. Databases write "never" as a date up to 1970, or in the year 9999.
 func markOf(value string) (set, known bool) {
 	value = strings.TrimSpace(value)
-	if flagClear.MatchString(value) {
+	switch {
+	case flagClear.MatchString(value), never.MatchString(value):
 		return false, true
-	}
-	if flagSet.MatchString(value) {
+	case slices.Contains(largest, value): // probably never, and a mark could redact a message
+		return false, false
+	case flagSet.MatchString(value):
 		return true, true
 	}
 	// Neither the zone nor the order of day and month matters.

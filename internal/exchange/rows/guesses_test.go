@@ -17,9 +17,9 @@ func TestMarksOfDeletedRows(t *testing.T) {
 		},
 		`"text"`: {
 			"", "NULL", "False", "0", "0.0", "\x00", `\0`, "0x00", "0000-00-00 00:00:00", "0001-01-01T00:00:00Z",
-			"1970-01-01 00:00:00", "9999-12-31", "infinity",
+			"1970-01-01 00:00:00", "9999-12-31", "infinity", "99991231", "19700101000000", "253402300799000",
 		},
-		"bad line 2: gone is": {"WAHR", "FALSCH", "-1", "x", "on", "2999-01-01", "room 2024"},
+		"bad line 2: gone is": {"WAHR", "FALSCH", "-1", "x", "on", "2999-01-01", "room 2024", "2147483647"},
 	} {
 		for _, value := range values {
 			o := rows.Options{Map: mapOf(t, "deleted=gone"), Quoting: "none"}
@@ -38,6 +38,8 @@ func TestNoFieldIsIgnored(t *testing.T) {
 		{members, "deleted=", "7 has al\n7 has bo\n"},
 		{members, "time=left_at", "a table of members has no field time"},
 		{members, "attributes.a=left_at", "a table of members has no field attributes.a"},
+		{"room,participant,left\n7,al,true\n", "title=", `bad line 2: left is "true"`},
+		{"id,room,body,sender,ts,deleted_time\n1,7,a,al,T,2024-03-05\n", "title=", "bad line 2: deleted_time is"},
 		{messages, "role=sender", "a table of messages has no field role"},
 		{messages + "1,7,a,al,T,0\n2,7,b,al,T,1\n", "title=", `bad line 3: is_deleted is "1"`},
 	} {
