@@ -41,7 +41,7 @@ func (e *Export) state(ctx context.Context, c *client.Client, lines *spool, head
 	if err != nil {
 		return 0, err
 	}
-	if err := exportOwnState(ctx, c, lines, &head, participants); err != nil {
+	if err := e.exportOwnState(ctx, c, lines, &head, participants); err != nil {
 		return 0, err
 	}
 	users, err := exportCursors(ctx, c, lines, &head, participants)
@@ -103,10 +103,15 @@ func ownState(
 	return state, nil
 }
 
-func exportOwnState(
+func (e *Export) exportOwnState(
 	ctx context.Context, c *client.Client, lines *spool, head *client.Timeline, participants userSet,
 ) error {
 	state, err := ownState(ctx, c, head, participants)
+	for _, recipient := range state.Recipients { // Such an inbox may not exist yet, as after an import.
+		if owner, isInbox := strings.CutPrefix(string(recipient), tidemark.InboxPrefix); isInbox && e.Prefix == "" {
+			e.users[tidemark.Principal(tidemark.UserOf(owner))] = true
+		}
+	}
 	add := func(state exchange.State) {
 		if err == nil {
 			err = lines.add(&exchange.Record{Timeline: string(head.ID), State: state})
