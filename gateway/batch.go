@@ -47,7 +47,7 @@ func (c *cluster) start(w *batchedWrite) {
 	if requests.CheckSize(f.Request) == nil && (w.append == nil || c.guard.allowsAtOnce(w.session, w.append)) {
 		f.send()
 	} else {
-		w.session.gateway.workers.Go(f.judge)
+		go f.judge()
 	}
 }
 
@@ -124,7 +124,7 @@ func (f *flight) send() {
 	case f.enterNow():
 		f.attempt(false)
 	default:
-		f.session.gateway.workers.Go(func() { f.end(c.forward(f.ofCall(), f.Method, f.Request, f.Reply)) })
+		go func() { f.end(c.forward(f.ofCall(), f.Method, f.Request, f.Reply)) }()
 	}
 }
 
@@ -181,7 +181,7 @@ func (f *flight) answered(response []byte, err error) {
 		err = multiplex.Decode(response, f.Reply, false)
 	}
 	if failure := err; failure != nil {
-		f.session.gateway.workers.Go(func() { f.leave(f.retry(failure)) })
+		go func() { f.leave(f.retry(failure)) }()
 		return
 	}
 	f.route.Succeeded()

@@ -104,10 +104,10 @@ func resumeSync(s *session, r *pb.DeviceFrame, turn turns.Turn, err error) {
 	case closed:
 		turn.End(false)
 	default:
-		s.gateway.workers.Go(func() {
+		go func() {
 			syncInTurn(s, r, turn)
 			s.work(true)
-		})
+		}()
 	}
 }
 

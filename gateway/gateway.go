@@ -30,7 +30,6 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/overload"
 	"tidemark/internal/overload/retryafter"
-	"tidemark/internal/workers"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
 )
@@ -168,8 +167,7 @@ type Gateway struct {
 	// allDialogs counts the notices for everybody.
 	allDialogs atomic.Uint64
 	// checks has a token for each question about a change of access that is in flight.
-	checks  chan struct{}
-	workers workers.Pool
+	checks chan struct{}
 	// writers run the writers of all sessions.
 	writers *crew.Crew
 
@@ -208,7 +206,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		checks:      make(chan struct{}, maxChecks),
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}
-	g.writers = crew.New(runtime.GOMAXPROCS(0), &g.workers)
+	g.writers = crew.New(runtime.GOMAXPROCS(0))
 	g.attachment = newAttachment(g)
 	g.audiences = &audiences{gateway: g, byTimeline: map[string]*audience{}}
 	if g.cluster, err = connect(o); err != nil {
@@ -330,7 +328,6 @@ func (g *Gateway) Close() {
 	g.background.Wait()
 	g.cluster.guard.close()
 	g.cluster.close()
-	g.workers.Close()
 }
 
 func (g *Gateway) allSessions() []*session {

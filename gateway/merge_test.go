@@ -41,8 +41,7 @@ func testFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 		s.dispatch(&client.TailEvent{Subscription: f.upstream, Messages: []client.Message{{SeqID: seq}}})
 	}
 	g := &Gateway{}
-	g.writers = crew.New(1, &g.workers)
-	defer g.workers.Close()
+	g.writers = crew.New(1)
 	follow := func(after tidemark.SeqID) (*subscription, *feed) {
 		sub := &subscription{session: g.newSession(&notebook{}, ""), timeline: "a", shard: s}
 		sub.from.seq = after

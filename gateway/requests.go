@@ -76,7 +76,7 @@ func (s *session) queue(frame request, requests []request) (works bool, err erro
 func (s *session) startWorker() {
 	if !s.working && s.hasWork() {
 		s.working = true
-		s.gateway.workers.Go(func() { s.work(true) })
+		go s.work(true)
 	}
 }
 
@@ -149,7 +149,7 @@ func (s *session) takeWork(mayWait bool) (next request, due retries, ok bool) {
 		return next, due, false
 	}
 	if !mayWait && (s.hasRetry() || !s.in.waiting[0].isBatched()) {
-		s.gateway.workers.Go(func() { s.work(true) })
+		go s.work(true)
 		return next, due, false
 	}
 	if !s.hasRetry() {

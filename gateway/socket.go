@@ -138,8 +138,6 @@ func (c *socket) listen(s *session, first bool) {
 		// This is where an idle session waits. It calls little, so the smallest stack is enough.
 		if idle != nil && len(c.early) == 0 {
 			idle.await()
-			s.gateway.workers.Go(func() { c.read(s, first) })
-			return
 		}
 		c.read(s, first)
 	}()

@@ -2,17 +2,12 @@
 // which costs a quarter of the write. A worker that is about to wait steps aside, so no connection delays another.
 package crew
 
-import (
-	"sync"
-
-	"tidemark/internal/workers"
-)
+import "sync"
 
 // Crew runs short tasks on a few workers. Its methods are safe for concurrent use, and may be called with any lock
 // held.
 type Crew struct {
 	size int
-	pool *workers.Pool
 
 	mu    sync.Mutex // guards the fields below, and all workers
 	tasks []func(*Worker)
@@ -29,8 +24,8 @@ type Worker struct {
 	aside bool
 }
 
-// New returns a crew of a positive size, whose goroutines come from a pool.
-func New(size int, pool *workers.Pool) *Crew { return &Crew{size: size, pool: pool} }
+// New returns a crew of a positive size.
+func New(size int) *Crew { return &Crew{size: size} }
 
 // Go runs a task soon, and never waits. The task must call StepAside before it waits or takes long.
 func (c *Crew) Go(task func(*Worker)) {
@@ -56,7 +51,7 @@ func (w *Worker) StepAside() {
 func (c *Crew) hire() {
 	if len(c.tasks) > 0 && c.working < c.size {
 		c.working++
-		c.pool.Go((&Worker{crew: c}).work)
+		go (&Worker{crew: c}).work()
 	}
 }
 

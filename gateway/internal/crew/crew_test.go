@@ -7,20 +7,12 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"tidemark/internal/workers"
 )
-
-func newCrew(t *testing.T, size int) *Crew {
-	pool := &workers.Pool{}
-	t.Cleanup(pool.Close)
-	return New(size, pool)
-}
 
 func TestTasksThatWaitDelayNoOtherAndAddNoWorker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size, tasks = 2, 10_000
-		c, release := newCrew(t, size), make(chan struct{})
+		c, release := New(size), make(chan struct{})
 		var done atomic.Int64
 		for round := range 2 { // the crew has its size again after the first
 			done.Store(0)
@@ -51,7 +43,7 @@ func TestTasksThatWaitDelayNoOtherAndAddNoWorker(t *testing.T) {
 
 func TestALateTaskPassesACrowdAndStarvesNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, start := newCrew(t, 1), make(chan struct{})
+		c, start := New(1), make(chan struct{})
 		c.Go(func(*Worker) { <-start })
 		synctest.Wait()
 		var order []int
@@ -71,7 +63,7 @@ func TestAWorkerStepsAsideForTheWriteOfAnotherGoroutine(t *testing.T) {
 	for _, readerFirst := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			near, far := net.Pipe()
-			c, o, lock := newCrew(t, 1), NewOutlet(near), make(chan struct{})
+			c, o, lock := New(1), NewOutlet(near), make(chan struct{})
 			answer := func() {
 				go func() {
 					_, _ = o.Write([]byte("answer"))

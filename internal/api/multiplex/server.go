@@ -10,7 +10,6 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/multiplex/multiplexpb"
-	"tidemark/internal/workers"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -40,7 +39,7 @@ func (c *Call) Answer(response []byte, err error) { c.answer = AnswerOf(response
 // Alone has the session do the call, at once and on another goroutine.
 func (c *Call) Alone() {
 	c.alone = true
-	c.server.workers.Go(func() { c.server.doAlone(c) })
+	go c.server.doAlone(c)
 }
 
 // IsOpen reports whether neither Answer nor Alone was called.
@@ -63,7 +62,6 @@ type Handler struct {
 type server struct {
 	Handler
 	downstream multiplexpb.MultiplexService_MultiplexServer
-	workers    workers.Pool
 	running    sync.WaitGroup
 	// places has a token for each call whose answer has not been sent.
 	places chan struct{}
@@ -88,7 +86,6 @@ func Serve(downstream multiplexpb.MultiplexService_MultiplexServer, h Handler) e
 		s.close()
 		cancel()
 		s.running.Wait()
-		s.workers.Close()
 	}()
 	if err := downstream.Send(&multiplexpb.MultiplexResponse{Extended: true}); err != nil {
 		return err
@@ -161,7 +158,7 @@ func (s *server) begin(frame []*multiplexpb.Call, sessions *sessionTable) (err e
 	}
 	if len(writes) > 0 {
 		s.running.Add(1) // the writes keep the count above 0
-		s.workers.Go(func() { s.write(writes) })
+		go s.write(writes)
 	}
 	return err
 }
