@@ -22,8 +22,8 @@ import (
 type Levels struct {
 	// Supported is the highest level that this program understands.
 	Supported uint32
-	// Base is the level that every member must support. While a majority answers, a silent member is taken to support
-	// it, so that it cannot keep them from serving. One that does not support it stops at the entry that raises it.
+	// Base is the level that every member must support. While a majority answers, a silent member is taken to
+	// support it, so that it cannot keep them from serving. One that does not stops at the entry that raises the level.
 	Base uint32
 	// InForce returns the level of the state machine.
 	InForce func() uint32

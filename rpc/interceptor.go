@@ -89,7 +89,9 @@ func (s *Server) callStream(
 	ctx, leave := s.departures.enter(ofClient(stream.Context(), method.name), info.FullMethod)
 	defer leave()
 	stream = clientStream{stream, ctx}
-	call := service.Call{IfHistoryOf: bound, Operating: isOperating(info.FullMethod), AnyLevel: isAboutCluster(info.FullMethod)}
+	call := service.Call{
+		IfHistoryOf: bound, Operating: isOperating(info.FullMethod), AnyLevel: isAboutCluster(info.FullMethod),
+	}
 	ended, err := s.service.BeginStream(stream.Context(), call)
 	if err != nil {
 		return err

@@ -12,9 +12,9 @@ import (
 	"tidemark/internal/failstop/pause"
 )
 
-// needLevelWait is how long a call waits for a feature level. A new leader raises the level within that time, even if
-// it waits for a member that does not answer.
-const needLevelWait = 3 * time.Second
+// A call waits this long for a feature level, which is less than an SDK waits for an answer. A new leader raises the
+// cluster to fsm.BaseLevel within baseLevelWait, even if it waits for a member that does not answer.
+const needLevelWait, baseLevelWait = time.Second, 2500 * time.Millisecond
 
 // levelGate holds calls back that need a higher feature level.
 type levelGate struct {
@@ -56,8 +56,11 @@ func (l *levelGate) need(ctx context.Context, level uint32) error {
 // await waits a while for a level. Only a wait that the node was ready for from its start counts as in vain: a leader
 // that is elected just before its end has had no time to raise the level.
 func (l *levelGate) await(ctx context.Context, level uint32) error {
-	wasReady := l.node.Ready() == nil
-	for deadline := time.Now().Add(needLevelWait); l.store.Level() < level; {
+	wait, wasReady := needLevelWait, l.node.Ready() == nil
+	if level == fsm.BaseLevel {
+		wait = baseLevelWait
+	}
+	for deadline := time.Now().Add(wait); l.store.Level() < level; {
 		switch {
 		case time.Now().Before(deadline):
 			if !pause.For(ctx, 10*time.Millisecond) {
@@ -70,7 +73,7 @@ func (l *levelGate) await(ctx context.Context, level uint32) error {
 			if err := l.node.Ready(); err != nil {
 				return err
 			}
-			wasReady, deadline = true, time.Now().Add(needLevelWait)
+			wasReady, deadline = true, time.Now().Add(wait)
 		}
 	}
 	return nil

@@ -38,7 +38,7 @@ func (s risingStore) Level() uint32 {
 
 // UPGRADE_INCOMPLETE is final, so a caller that repeats while a cluster forms must never get it.
 func TestTheGateWaitsForALeaderThatIsElectedLate(t *testing.T) {
-	for election := time.Duration(0); election < 3*needLevelWait; election += needLevelWait / 4 {
+	for election := time.Duration(0); election < 3*baseLevelWait; election += baseLevelWait / 4 {
 		synctest.Test(t, func(t *testing.T) {
 			elected := time.Now().Add(election)
 			gate := levelGate{
@@ -58,7 +58,7 @@ func TestTheGateWaitsForALeaderThatIsElectedLate(t *testing.T) {
 func TestTheGateRefusesAtOnceAfterAWaitInVain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gate := levelGate{node: electingNode{}, store: risingStore{raised: time.Now().Add(time.Hour)}}
-		for _, want := range []time.Duration{needLevelWait, 0} {
+		for _, want := range []time.Duration{baseLevelWait, 0} {
 			began := time.Now()
 			err := gate.admit(t.Context(), Call{})
 			if took := time.Since(began); !errors.Is(err, tidemark.ErrUpgradeIncomplete) || took != want {
