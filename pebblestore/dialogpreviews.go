@@ -141,24 +141,3 @@ func (v *view) newestAloud(h *tidemark.Head, first, last tidemark.SeqID) (tidema
 	}
 	return last - tidemark.SeqID(back), err
 }
-
-// aloudFrom counts the messages that are not silent, from a SeqID on.
-func (v *view) aloudFrom(h *tidemark.Head, from tidemark.SeqID) (uint64, error) {
-	if from > h.Last {
-		return 0, nil
-	}
-	c, err := v.counter(h)
-	if err != nil {
-		return 0, err
-	}
-	silent, err := c.sentFrom(silentUser, from)
-	if err != nil || c.onlyMessages() {
-		return uint64(h.Last-from) + 1 - silent, err
-	}
-	entries, err := v.keyedFrom(h.Number, revisions, from)
-	if err != nil {
-		return 0, err
-	}
-	gone, err := v.markedOfOthers(tableGone, h.Number, from, silentUser)
-	return uint64(h.Last-from) + 1 - entries - silent - gone, err
-}

@@ -25,6 +25,7 @@ var settings = map[string][]string{
 	"docs/build/presence.md":     {"2 seconds", "4 seconds"},
 	"docs/build/streaming.md":    {"8 seconds"},
 	"docs/operate/servers.md":    {"30 seconds"},
+	"docs/operate/sizing.md":     {"1,000 such messages a second"},
 	"docs/reference/calls.md":    {"30 seconds"},
 	"docs/reference/clients.md":  {"2 seconds", "5 seconds", "7 seconds"},
 	"docs/reference/gateway.md":  {"7 seconds", "10 seconds", "30 seconds"},

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/query"
+	"tidemark/internal/raftlog"
 	"tidemark/internal/testbed/must"
 )
 
@@ -45,6 +47,11 @@ func limitsOfCode(t *testing.T) map[string]string {
 		"MaxLifetime":    fmt.Sprintf("%g years", tidemark.MaxLifetime.Hours()/year.Hours()),
 		"MaxKeyLifetime": fmt.Sprintf("%g years", tidemark.MaxKeyLifetime.Hours()/year.Hours()),
 		"MaxClockSkew":   fmt.Sprintf("%d ms", tidemark.MaxClockSkew.Milliseconds()),
+
+		"MaxEntryBytes":    withByteUnit(raftlog.MaxEntryBytes),
+		"MaxEntryCommands": withCommas(raftlog.MaxEntryCommands),
+		"MaxTrimMessages":  withCommas(raftlog.MaxTrimMessages),
+		"MaxExplained":     withCommas(query.MaxExplained),
 	}
 	scope := rootDeclarations()
 	for _, name := range scope.Names() {

@@ -71,7 +71,7 @@ and not while the object store fails.`,
 					return err
 				}
 				if dryRun || old == nil || !p.Replacing(old).Equal(*old) {
-					trial, err = TryChanges(ctx, c, yes && !dryRun, p)
+					trial, err = kit.TryChanges(ctx, c, yes && !dryRun, p)
 				}
 				return err
 			})
@@ -214,7 +214,7 @@ func removePolicy(ctx context.Context, a *kit.App, prefix string, yes bool) erro
 	err := a.Call(ctx, func(ctx context.Context, c *client.Client) error {
 		old, err := storedPolicy(ctx, c, prefix)
 		if old != nil {
-			trial, err = TryChanges(ctx, c, yes, removal)
+			trial, err = kit.TryChanges(ctx, c, yes, removal)
 		} else if err == nil {
 			a.Warnf("the prefix %q has no policy; `tidemark policy list` shows those that have one", prefix)
 		}
@@ -248,7 +248,7 @@ func printTrial(a *kit.App, trial client.PolicyTrial, p tidemark.Policy) error {
 	}{trial.Seen, trial.Trimmed, trial.Messages, trial.Truncated, losses}, func(t *kit.Table) {
 		t.Row("TIMELINES SEEN", "TIMELINES TRIMMED", "MESSAGES TRIMMED")
 		t.Row(trial.Seen, trial.Trimmed, trial.Messages)
-		if text := LossText(trial); text != "" {
+		if text := kit.LossText(trial); text != "" {
 			t.Row("")
 			t.Row("It would remove " + text + ".")
 		}

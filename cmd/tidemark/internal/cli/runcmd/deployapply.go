@@ -11,7 +11,6 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/cmd/tidemark/internal/cli/datacmd"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/deployment"
 	"tidemark/cmd/tidemark/internal/exit"
@@ -113,11 +112,11 @@ func noteLoss(ctx context.Context, cluster *client.Client, plan *deployment.Plan
 	if len(policies) == 0 {
 		return nil
 	}
-	trial, err := datacmd.TryChanges(ctx, cluster, flags.yes, policies...)
+	trial, err := kit.TryChanges(ctx, cluster, flags.yes, policies...)
 	if err != nil {
 		return fmt.Errorf("nothing was changed: try the policies: %w", err)
 	}
-	if text := datacmd.LossText(trial); text != "" {
+	if text := kit.LossText(trial); text != "" {
 		plan.Notes = append(plan.Notes, "The changes of policies remove, for good, "+text+".")
 	}
 	return nil
