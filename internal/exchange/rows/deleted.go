@@ -39,8 +39,8 @@ func (m *mapping) possibleMarks() []int {
 func (m *mapping) deleted(fields []field) (bool, error) {
 	for _, i := range m.doubtful {
 		if set, known := markOf(fields[i].text); !fields[i].null && (set || !known) {
-			return false, fmt.Errorf("%s is %.60q; give --map deleted=%[1]s to leave such rows out, "+
-				"or --map deleted= to import them", m.header[i], fields[i].text)
+			return false, fmt.Errorf("%s is %.60q; give --map %q to leave such rows out, "+
+				"or --map deleted= to import them", m.header[i], fields[i].text, "deleted="+m.header[i])
 		}
 	}
 	value := m.value("deleted", fields)

@@ -34,7 +34,7 @@ func TestNoFieldIsIgnored(t *testing.T) {
 	const members, messages = "room,participant,left_at\n7,al,\n7,bo,2024-03-05\n", "id,room,body,sender,ts,is_deleted\n"
 	for _, c := range [][3]string{
 		{members, "deleted=left_at", "7 has al\n1 members who have left\n"},
-		{members, "title=", `bad line 3: left_at is "2024-03-05"; give --map deleted=left_at`},
+		{members, "title=", `bad line 3: left_at is "2024-03-05"; give --map "deleted=left_at"`},
 		{members, "deleted=", "7 has al\n7 has bo\n"},
 		{members, "time=left_at", "a table of members has no field time"},
 		{members, "attributes.a=left_at", "a table of members has no field attributes.a"},
