@@ -61,8 +61,8 @@ type DeviceFrame struct {
 	//	*DeviceFrame_Search
 	//	*DeviceFrame_Checkpoint
 	Request isDeviceFrame_Request `protobuf_oneof:"request"`
-	// The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
-	// after a request has failed with WITHHELD: such a request costs the gateway more.
+	// The answer to a sync or a read may have withheld messages. Send this only after a request has failed with WITHHELD:
+	// such a request costs the gateway more.
 	AcceptWithheld bool `protobuf:"varint,33,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
 	// Further requests of the same act of the user, each with its own id. They follow this frame's request, and have no
 	// frames, report or history of their own. Consecutive reads, subscribes and opens among them cost one read at one node.
@@ -488,7 +488,6 @@ type DeviceFrame_ListParticipants struct {
 }
 
 type DeviceFrame_UpdateDialogs struct {
-	// Send these three only if the welcome has knows_dialogs.
 	UpdateDialogs *UpdateDialogsRequest `protobuf:"bytes,28,opt,name=update_dialogs,json=updateDialogs,proto3,oneof"`
 }
 
@@ -501,7 +500,6 @@ type DeviceFrame_SyncDialogs struct {
 }
 
 type DeviceFrame_CountTags struct {
-	// Send this only if the welcome has knows_tags.
 	CountTags *CountTagsRequest `protobuf:"bytes,32,opt,name=count_tags,json=countTags,proto3,oneof"`
 }
 
@@ -510,7 +508,7 @@ type DeviceFrame_Open struct {
 }
 
 type DeviceFrame_ListThreads struct {
-	// Send these three only if the welcome has knows_terms. They work in both versions.
+	// These three work in both versions.
 	ListThreads *ListThreadsRequest `protobuf:"bytes,40,opt,name=list_threads,json=listThreads,proto3,oneof"`
 }
 

@@ -7318,7 +7318,8 @@ type SetParticipantsRequest struct {
 	AddedBy string `protobuf:"bytes,15,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
 	// A reaction goes only to the inboxes of its sender and of its target's author, and changes no dialog.
 	QuietReactions *bool `protobuf:"varint,16,opt,name=quiet_reactions,json=quietReactions,proto3,oneof" json:"quiet_reactions,omitempty"`
-	// Replaces the limits, if it is present.
+	// Changes the limits that it has, and keeps the other. If it is empty, it removes both. With the metadata
+	// "tidemark-edit: whole", it replaces both.
 	ReactionLimits *ReactionLimits `protobuf:"bytes,17,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
 	// A join that brings more participants than this turns fan-out off. It is at most 10,000, and 0 means never.
 	ChannelAbove  *uint32 `protobuf:"varint,18,opt,name=channel_above,json=channelAbove,proto3,oneof" json:"channel_above,omitempty"`
@@ -9591,7 +9592,8 @@ type Policy struct {
 	MaxAge *durationpb.Duration `protobuf:"bytes,2,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	// Allows messages beyond the newest so many; 0 is no condition.
 	MaxMessages uint64 `protobuf:"varint,3,opt,name=max_messages,json=maxMessages,proto3" json:"max_messages,omitempty"`
-	// Allows messages without which the timeline has still at least so many bytes; 0 is no condition.
+	// Allows messages without which the timeline has still at least so many bytes; 0 is no condition. Silent entries
+	// count too.
 	MaxBytes uint64 `protobuf:"varint,4,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	// Allows messages that every cursor of the timeline has delivered; without any cursor, none.
 	AckedByAll bool `protobuf:"varint,5,opt,name=acked_by_all,json=ackedByAll,proto3" json:"acked_by_all,omitempty"`
@@ -9616,7 +9618,7 @@ type Policy struct {
 	// match of the one that it replaces.
 	Partial bool `protobuf:"varint,13,opt,name=partial,proto3" json:"partial,omitempty"`
 	// A message is trimmed once it is beyond any one limit. A new policy with several limits must set it. A stored
-	// policy without it trims only what is beyond all its limits.
+	// policy without it trims only what is beyond all its limits, and needs it only when a limit changes.
 	FirstLimit    bool `protobuf:"varint,14,opt,name=first_limit,json=firstLimit,proto3" json:"first_limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -52,6 +52,7 @@ func (o overlay) add(t *testing.T, path, source string) {
 	imports := strings.NewReplacer(
 		`"tidemark/device"`, `"tidemark/`+releasedDevice+`"`,
 		`"tidemark/device/`, `"tidemark/`+releasedDevice+`/`,
+		"RevisedContent{Type: op.Type,", "RevisedContent{Type: &op.Type,", // the upgrade step of the changelog
 	)
 	o[path] = filepath.Join(t.TempDir(), filepath.Base(path))
 	check(t, os.WriteFile(o[path], []byte(imports.Replace(string(must(os.ReadFile(source))(t)))), 0o600))

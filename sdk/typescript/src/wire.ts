@@ -36,14 +36,12 @@ export interface DeviceFrame {
   watch?: Watch;
   set_participants?: SetParticipantsRequest;
   list_participants?: ListParticipantsRequest;
-  /** Send these three only if the welcome has knows_dialogs. */
   update_dialogs?: UpdateDialogsRequest;
   list_dialogs?: ListDialogsRequest;
   sync_dialogs?: SyncDialogsRequest;
-  /** Send this only if the welcome has knows_tags. */
   count_tags?: CountTagsRequest;
   open?: Open;
-  /** Send these three only if the welcome has knows_terms. They work in both versions. */
+  /** These three work in both versions. */
   list_threads?: ListThreadsRequest;
   update_blocks?: UpdateBlocksRequest;
   list_blocks?: ListBlocksRequest;
@@ -52,8 +50,8 @@ export interface DeviceFrame {
   /** The number of a checkpoint that the device has read. Send it at once, with the id 0. It gets no answer. */
   checkpoint?: string;
   /**
-   * The answer to a sync or a read may have withheld messages. Send this only if the welcome has knows_withheld, and
-   * after a request has failed with WITHHELD: such a request costs the gateway more.
+   * The answer to a sync or a read may have withheld messages. Send this only after a request has failed with WITHHELD:
+   * such a request costs the gateway more.
    */
   accept_withheld?: boolean;
   /**
@@ -520,7 +518,10 @@ export interface SetParticipantsRequest {
   added_by?: string;
   /** A reaction goes only to the inboxes of its sender and of its target's author, and changes no dialog. */
   quiet_reactions?: boolean;
-  /** Replaces the limits, if it is present. */
+  /**
+   * Changes the limits that it has, and keeps the other. If it is empty, it removes both. With the metadata
+   * "tidemark-edit: whole", it replaces both.
+   */
   reaction_limits?: ReactionLimits;
   /** A join that brings more participants than this turns fan-out off. It is at most 10,000, and 0 means never. */
   channel_above?: number;
