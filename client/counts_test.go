@@ -207,15 +207,21 @@ func testRealRevisionsAreCompacted(t *testing.T) {
 			t.Errorf("%s: %+v, %v", timeline, verified, err)
 		}
 		for from := tidemark.SeqID(1); from <= last; from++ {
-			for _, options := range [][]client.ReadOption{{client.From(from)}, {client.From(from), client.Backward()}, {client.Before(from + 1)}} {
+			page, err := c.Read(ctx, timeline, client.From(from), client.Limit(4))
+			if err != nil {
+				t.Fatal(err)
+			}
+			same := func(a, b client.Message) bool { return a.SeqID == b.SeqID && a.Digest == b.Digest }
+			if !slices.EqualFunc(page.Messages, now[from-1:min(from+3, last)], same) ||
+				(from > 1 && page.PreviousDigest != now[from-2].Digest) {
+				t.Fatalf("%s from %d: %+v after %v", timeline, from, page.Messages, page.PreviousDigest)
+			}
+			// A page of history has the newest messages up to there, however many compacted edits lie between.
+			messages := slices.DeleteFunc(slices.Clone(now[:from]), func(m client.Message) bool { return m.Revises != nil })
+			for _, options := range [][]client.ReadOption{{client.From(from), client.Backward()}, {client.Before(from + 1)}} {
 				page, err := c.Read(ctx, timeline, append(options, client.Limit(4))...)
-				if err != nil {
-					t.Fatal(err)
-				}
-				first := page.Messages[0].SeqID
-				if !slices.EqualFunc(page.Messages, now[first-1:int(first)-1+len(page.Messages)], func(a, b client.Message) bool { return a.SeqID == b.SeqID && a.Digest == b.Digest }) ||
-					first > 1 && page.PreviousDigest != now[first-2].Digest {
-					t.Fatalf("%s from %d: %+v after %v", timeline, from, page.Messages, page.PreviousDigest)
+				if err != nil || !slices.EqualFunc(page.Messages, messages[max(len(messages)-4, 0):], same) {
+					t.Fatalf("%s back from %d: %+v, %v", timeline, from, page, err)
 				}
 			}
 		}

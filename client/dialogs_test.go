@@ -67,6 +67,7 @@ func testRealDialogs(t *testing.T) {
 		Timeline: "a", Role: tidemark.Writer, First: 1, Last: 2, Read: 1, Floor: 2, Unread: 1, Muted: true,
 		MutedUntil: end, Pinned: true, MarkedUnread: true, Attributes: attributes, Version: position.Index,
 		ActiveTime: tidemark.Time(got.Preview.Newest.ServerTime.UnixNano()), Notify: tidemark.NotifyMentions,
+		Threads: &tidemark.DialogThreads{Read: 1}, QuietReactions: true, ReactionLimits: tidemark.ReactionLimits{PerUser: 8},
 	}
 	if !reflect.DeepEqual(got.Dialog, want) {
 		t.Errorf("got  %+v\nwant %+v", got.Dialog, want)

@@ -68,8 +68,8 @@ func (l *follower) attempt() {
 	if answered > 0 {
 		l.wait.reset()
 	}
-	// A node that withholds is healthy. Any other failure counts against the node, even a final one: another node may
-	// do better.
+	// A node that withholds is healthy. Any other failure counts against the node, even a final one: another node
+	// may do better.
 	if !f.isWithheld() {
 		f.verdict = notApplied
 		l.c.nodes.failed(node, f)

@@ -66,7 +66,7 @@ func TestRefusedParticipants(t *testing.T) {
 			kind: tidemark.ErrMessageIDConflict, hides: "2", alike: []encoder{telling(postBy("lars", "m1"))},
 		}, {
 			name: "always a fan-out, and none", in: inGroup.then(roomChange(change{FanOut: new(false)})),
-			command: roomChange(change{AlwaysFanOut: new(true)}), once: roomChange(change{FanOut: new(true)}),
+			command: roomChange(change{AlwaysFanOut: new(true)}), once: roomChange(change{FanOut: new(true), AlwaysFanOut: new(false)}),
 			invalid: "always_fan_out", says: "needs fan_out",
 		}, {
 			name: "a third user in a direct conversation", in: inDirect, command: join, once: roomRemoval("mona"),

@@ -63,6 +63,9 @@ func withSpam(d protoreflect.MessageDescriptor) (all []proto.Message) {
 			if change, ok := m.Interface().(*pb.SetParticipantsRequest); ok {
 				change.Message.Timeline = ""
 			}
+			if edit, ok := m.Interface().(*pb.ReviseRequest); ok && edit.GetContent() != nil {
+				edit.GetContent().Replace = true
+			}
 			all = append(all, m.Interface())
 		}
 	}

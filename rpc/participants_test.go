@@ -182,7 +182,7 @@ func TestSilentMessagesStaySilent(t *testing.T) {
 		must(c.admin.UpdateTimeline(ctx, "conv/1", map[string]string{"title": "Tides"}))(t)
 		reaction := client.Draft{Timeline: "conv/1", Sender: "alice", Payload: []byte("+1")}.Silently()
 		must(c.admin.Append(ctx, reaction, client.FanOut()))(t)
-		_, err := c.admin.Revise(ctx, "conv/1", 2, saying("loud"))
+		_, err := c.admin.Revise(ctx, "conv/1", 2, saying("loud"), client.ReplaceContent())
 		wantError(t, "an edit that ends the silence", err, tidemark.ErrInvalid)
 		_, err = c.admin.Revise(ctx, "conv/1", 1, client.Content{Attributes: reaction.Attributes})
 		wantError(t, "an edit that begins it", err, tidemark.ErrInvalid)

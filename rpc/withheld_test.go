@@ -119,7 +119,7 @@ func testWithheldOnEveryRoute(t *testing.T) {
 	}
 	changes, _ := fed(t, c)
 	wantTexts(t, "the change feed", changes, all...)
-	wantTexts(t, "a tag", must(c.Read(ctx, "conv/1", client.Tagged("topic")))(t).Messages, "withheld", "new")
+	wantTexts(t, "a tag", must(c.Read(ctx, "conv/1", client.Tagged("topic")))(t).Messages, "withheld", "withheld", "new")
 	one := must(c.Get(ctx, "conv/1", 1))(t)
 	singles := []client.Message{one, must(c.GetByID(ctx, "conv/1", one.ID))(t), must(c.Explain(ctx, "conv/1", 1))(t).Message}
 	wantTexts(t, "a single message", singles, "withheld", "withheld", "withheld")

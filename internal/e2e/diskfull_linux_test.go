@@ -239,6 +239,7 @@ func TestFullClusterHelpsItself(t *testing.T) {
 		fill(t, node, 300<<20) // of which 192 are to be left
 	}
 	c.cli("", "append", "small", "hello")
+	c.cli("", "ack", "small", "--reader", "bob", "--delivered", "1")
 	cl := c.client()
 	payload := make([]byte, 128<<10)
 	appendSome := func(timeline tm.TimelineID) error {
@@ -280,7 +281,7 @@ func TestFullClusterHelpsItself(t *testing.T) {
 	if out := c.cli("", "read", "small"); !strings.Contains(out, "hello") {
 		t.Errorf("read: %s", out)
 	}
-	c.cli("", "ack", "small", "--reader", "bob", "--read", "1")
+	c.cli("", "ack", "small", "--reader", "bob", "--read", "1") // It only moves a mark of a stored cursor.
 	c.cli("", "delete", "large", "--yes")
 	eventually(t, patience, func() error { return appendSome("next") })
 	for _, node := range c.Nodes {

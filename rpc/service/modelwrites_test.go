@@ -241,7 +241,7 @@ func (m *model) retain() {
 	policy.Prefix, policy.Exact = h.Timeline, true
 	m.setPolicy(policy)
 	time.Sleep(settling)
-	m.setPolicy(&pb.Policy{Prefix: h.Timeline, Exact: true})
+	m.setArchiving(&pb.Policy{Prefix: h.Timeline}, 0, 0) // both sides must have policies for the same prefixes
 }
 
 func (m *model) deleteTimeline() {

@@ -225,7 +225,7 @@ func TestMutesAndAlwaysFanOutTravelWithAnExport(t *testing.T) {
 	first := from.want(0, "export -").out
 	from.quiet("participants conv/1 --always-fan-out=false")
 	second := from.want(0, "export - --prefix conv/").out
-	if strings.Contains(second, "always_fan_out") {
+	if strings.Count(second, "always_fan_out") != strings.Count(first, "always_fan_out")-1 {
 		t.Errorf("the export names a setting that is off:\n%s", second)
 	}
 	for _, mode := range []string{"", " --keep-times=false", " --keep-times"} {

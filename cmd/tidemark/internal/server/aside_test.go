@@ -150,15 +150,24 @@ func TestDiskThatFillsUp(t *testing.T) {
 	t.Parallel()
 	n := startLonely(t, 10*lonelyReserve)
 	n.until("append", nil, n.append)
+	ack := func(reader tidemark.ReaderID, read tidemark.SeqID) func(context.Context) error {
+		return func(ctx context.Context) error {
+			_, err := n.client.Ack(ctx, reader, client.AckItem{Timeline: "conv/1", Delivered: 1, Read: read})
+			return err
+		}
+	}
+	n.until("make a cursor", nil, ack("bob", 0))
 	n.until("set a part of the disk aside", nil, func(context.Context) error { _, err := os.Stat(n.ballast); return err })
 
 	n.free.Store(2 * lonelyReserve)
 	n.until("append with little room", tidemark.ErrDiskFull, n.append)
 	n.until("status with little room", tidemark.ErrDiskFull, n.reason)
 	n.until("read with little room", nil, n.read(client.Linearizable()))
-	n.until("acknowledge with little room", nil, func(ctx context.Context) error {
-		_, err := n.client.Ack(ctx, "bob", client.AckItem{Timeline: "conv/1", Read: 1})
-		return err
+	n.until("move a mark with little room", nil, ack("bob", 1))
+	n.until("make a cursor with little room", tidemark.ErrDiskFull, func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, time.Second) // the SDK would wait for room
+		defer cancel()
+		return ack("carol", 1)(ctx)
 	})
 	n.until("set a policy with little room", nil, func(ctx context.Context) error {
 		return n.client.SetPolicy(ctx, tidemark.Policy{Prefix: "conv/", MaxMessages: 5})

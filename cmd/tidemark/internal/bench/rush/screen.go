@@ -17,6 +17,7 @@ func (p *phone) openScreen() {
 		return
 	}
 	request := &pb.Open{Follow: t.follow()}
+	request.Follow.WithoutReactions = true // The conversations of a messenger have quiet reactions.
 	for _, other := range p.touched {
 		if other.subscribed {
 			other.subscribed = false
