@@ -31,7 +31,9 @@ func (m *mapping) possibleMarks() []int {
 		return nil
 	}
 	return find(m.header, func(heading string) bool {
-		return markName.MatchString(fold(heading)) && slices.Contains(m.unused(), heading)
+		outer, _, _ := strings.Cut(heading, ".") // The mark may be an object, whose members are the columns.
+		named := markName.MatchString(fold(heading)) || markName.MatchString(fold(outer))
+		return named && slices.Contains(m.unused(), heading)
 	})
 }
 

@@ -54,6 +54,11 @@ func TestNoFieldIsIgnored(t *testing.T) {
 	if got := stagingtest.Text(t, timed.Replace(text), objects); !strings.Contains(got, "bad line 2: gone is an object") {
 		t.Errorf("an object as a mark:\n%s", got)
 	}
+	o = rows.Options{Map: mapOf(t, "sender=")}
+	text = `{"id":1,"room":7,"body":"a","ts":T,"deleted":{"user":"al"}}`
+	if got := stagingtest.Text(t, timed.Replace(text), objects); !strings.Contains(got, "bad line 1: deleted.user is") {
+		t.Errorf("an object as an unmapped mark:\n%s", got)
+	}
 
 	for header, used := range map[string]bool{"room,participant,role\n": true, "room,participant,rank\n": false} {
 		o = rows.Options{}
