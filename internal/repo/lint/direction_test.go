@@ -32,12 +32,12 @@ type layering struct {
 
 var layerings = []layering{
 	{
-		path:     "tidemark/pebblestore",
+		path: "tidemark/pebblestore",
 		features: []string{
 			"block", "catchup", "dialog", "receipt", "tag", "thread", "timer", "user", "upgradedialogs", "upgradeusers",
 		},
-		hooks:    "features.go",
-		lists:    []string{"tables.go"},
+		hooks: "features.go",
+		lists: []string{"tables.go"},
 	},
 	{
 		path:     "tidemark/fsm",

@@ -149,7 +149,7 @@ func reviseMessage(w *world, text string) bool {
 	var err error
 	if p := w.somePhone(s, u); p != nil && p.online && target.reaction.Target == 0 && !target.expired {
 		w.log(s, "%s revises %d of %s to %q %s", p, seq, r.id, text, tags)
-		p.open(w, r) // a user revises what is on the screen
+		p.open(w, r)                                                         // a user revises what is on the screen
 		if text != "" && (refusal != nil || seq < r.visible(r.members[u])) { // the phone may lack the content
 			whole := client.Draft{Attributes: must(client.Content{}.Tagged(tags...)).Attributes}
 			if target.silent {
