@@ -53,6 +53,9 @@ func (o overlay) add(t *testing.T, path, source string) {
 		`"tidemark/device"`, `"tidemark/`+releasedDevice+`"`,
 		`"tidemark/device/`, `"tidemark/`+releasedDevice+`/`,
 		"RevisedContent{Type: op.Type,", "RevisedContent{Type: &op.Type,", // the upgrade step of the changelog
+		// The released layer merges an edit only on request.
+		"op.Kind = device.Edit", "op.Kind, op.Merge = device.Edit, true",
+		"op.Replace, op.Attributes = true,", "op.Merge, op.Attributes = false,",
 	)
 	o[path] = filepath.Join(t.TempDir(), filepath.Base(path))
 	check(t, os.WriteFile(o[path], []byte(imports.Replace(string(must(os.ReadFile(source))(t)))), 0o600))
