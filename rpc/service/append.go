@@ -17,7 +17,6 @@ type appender struct {
 	admission *admission
 	guard     *guard
 	leader    *leaderWatch
-	levels    *levelGate
 	proposer  *proposer
 	faults    *faults
 	meter     Meter

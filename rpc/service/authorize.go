@@ -21,10 +21,9 @@ const recheckInterval = 500 * time.Millisecond
 type guard struct {
 	history wholeHistory
 	// auth is nil if everybody may do everything.
-	auth   *authn.Authenticator
-	store  Store
-	gate   *readGate
-	levels *levelGate
+	auth  *authn.Authenticator
+	store Store
+	gate  *readGate
 }
 
 // rechecks returns a channel that tells a stream when to ask again, or nil without authentication.

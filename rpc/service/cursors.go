@@ -64,7 +64,6 @@ type acker struct {
 	store    Store
 	guard    *guard
 	leader   *leaderWatch
-	levels   *levelGate
 	proposer *proposer
 	// remote and onAck are those of Options, and may be nil.
 	remote Remote

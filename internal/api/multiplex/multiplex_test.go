@@ -9,10 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/grpc"
-
 	"tidemark"
-	"tidemark/internal/api/forwarding"
 	"tidemark/internal/api/multiplex/multiplexpb"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -115,8 +112,3 @@ func TestWhenFramesLeave(t *testing.T) {
 	expect("more than a frame", 1, 0, frameCalls)
 	expect("the rest", frameCalls, 0, 1)
 }
-
-// anyRoute leads to the stream of the nil connection.
-type anyRoute struct{ forwarding.Route }
-
-func (anyRoute) Conn() *grpc.ClientConn { return nil }
