@@ -37,7 +37,10 @@ export function Dialogs({ user }: { user: string }) {
   const [hidden, setHidden] = useState(false);
   const { token, buttons } = usePages(user, hidden);
   const request = { user, with_hidden: hidden, page_size: pageSize, page_token: token };
-  const page = useLoad((signal) => call("TimelineService/ListDialogs", request, signal).catch(whileBuilding), [request]);
+  const page = useLoad(
+    (signal) => call("TimelineService/ListDialogs", request, signal).catch(whileBuilding),
+    [request],
+  );
   return (
     <Section title={`Dialogs of ${user}`} tools={<Toggle on={hidden} set={setHidden}>Hidden ones too</Toggle>}>
       <Show of={page}>

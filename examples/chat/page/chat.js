@@ -1436,7 +1436,7 @@ async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger
 timelines.get(t)??Pi(ke(t),ke(t)),[n,o]=await this.#n(()=>this.#e.views.viewOf(r,i));return this.#e.space.keepWindow(i,n),
 [n,o&&await this.#o(e,o)]}setClockOffset(e,t){return this.#o(e,i=>i.expiry.setClockOffset(t))}clockWasSetBack(e){this.#e.
 ledger.setBack=e}mayHaveExpired(e){return this.#e.expiry.isDue(e)}tick(e){return this.#o(e,()=>{})}connected(e){return this.#o(
-e,t=>hl(t,!1))}welcomed(e,t){return this.connected(e)}hello(e){let t=this.#e.link.v2&&!this.#e.link.answered;return this.#o(
+e,t=>hl(t,!1))}welcomed(e){return this.connected(e)}hello(e){let t=this.#e.link.v2&&!this.#e.link.answered;return this.#o(
 e,i=>hl(i,!0),i=>{rl(i),!t&&!i.copies.unsure&&i.sender.sendWithHello()})}flush(e,t){return this.#o(e,i=>i.reports.flush(
 t))}awaitsConfirmation(){return this.#e.reports.awaitsConfirmation()}disconnected(e){return this.#o(e,ml)}receive(e,...t){
 return this.#o(e,async i=>{if(i.link.up)for(let r of t)await(h(r.id)===0?Qd(i,r):Jd(i,r))})}async follow(e,t,i){Ke(t);let r=Object.

@@ -163,7 +163,8 @@ export class Replica {
   }
 
   /** Is connected: nothing in a welcome changes what a replica does. */
-  welcomed(now: number, _welcome: Welcome): Promise<Output> {
+  welcomed(now: number, welcome: Welcome): Promise<Output>;
+  welcomed(now: number): Promise<Output> {
     return this.connected(now);
   }
 
