@@ -42,6 +42,7 @@ async function conversation(t: TestContext, dial: Dialer) {
   await a.device.send(conv, { payload: "two", type: "a\u2028b" });
   await b.sees(conv, (w) => texts(w) === "one two" && w.timeline.unread === 2);
   await b.device.follow(conv, Priority.OnScreen);
+  await a.sees(conv, (w) => texts(w) === "one two" && w.pending.length === 0); // an edit needs its message
   await a.device.edit(conv, 1, { payload: "uno" });
   await a.device.recall(conv, 2);
   await b.sees(conv, (w) => texts(w) === "uno " && w.timeline.unread === 1);
