@@ -77,6 +77,11 @@ func TestANewConversationHasTheSettingsOfAMessenger(t *testing.T) {
 	if got := b.settingsAfterChange("conv/off", change{Add: ann}); got != (tidemark.Conversation{Version: 2, Count: 1}) {
 		t.Errorf("the first join has turned settings on: %+v", got)
 	}
+	for _, on := range []bool{false, true, false} {
+		if got := b.settingsAfterChange("conv/off", change{FanOut: &on}); got.AlwaysFanOut != on {
+			t.Errorf("fan_out %v has left %+v", on, got)
+		}
+	}
 	b.check()
 }
 

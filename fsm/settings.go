@@ -49,6 +49,9 @@ func (s *SetParticipants) settingsAfter(c tidemark.Conversation, level uint32) t
 	if level >= LevelDelivery && before.WithoutFanOut && !c.WithoutFanOut { // a channel becomes a group
 		c.AlwaysFanOut = true
 	}
+	if level >= LevelDelivery && !before.WithoutFanOut && c.WithoutFanOut && c.ChannelAbove == 0 {
+		c.AlwaysFanOut = false // It would have the change refused, and may have come on with fan_out.
+	}
 	kept := c.ReactionLimits
 	applyNamed(&c, change) // what the change names wins
 	if l := &c.ReactionLimits; s.KeepLimit {
