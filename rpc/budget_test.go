@@ -103,7 +103,9 @@ func (c *largeCluster) fill() {
 		&pb.AppendRequest{Timeline: "group", MessageId: "m", FanOut: &pb.FanOut{Recipients: true}}))(c.t)
 	c.batches(query.MaxExplained, tidemark.MaxBatchMessages, func(i int) *pb.AppendRequest {
 		sender := long(fmt.Sprintf("%05d", i), tidemark.MaxSenderBytes)
-		return &pb.AppendRequest{Timeline: "group", MessageId: sender[:5], Sender: sender, AdvanceSenderCursor: true}
+		return &pb.AppendRequest{
+			Timeline: "group", MessageId: sender[:5], Sender: sender, AdvanceSenderCursor: true, FanOut: &pb.FanOut{},
+		}
 	})
 	attributes := manyAttributes()
 	c.batches(600, 200, func(i int) *pb.AppendRequest {

@@ -1,6 +1,8 @@
 package rpc_test
 
 import (
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -39,7 +41,10 @@ func TestASyncGoesOnIfAFullDiskRefusesANewCursor(t *testing.T) {
 		if len(failed) != 1 || failed[0].GetTimeline() != "new" || failed[0].GetError().GetReason() != "DISK_FULL" {
 			t.Errorf("the failed acknowledgements are %v", failed)
 		}
-		got := reply.GetTimelines()
+		got := reply.GetTimelines() // Their order is that of their activity, which may tie.
+		slices.SortFunc(got, func(a, b *pb.SyncTimeline) int {
+			return strings.Compare(a.GetCursor().GetTimeline(), b.GetCursor().GetTimeline())
+		})
 		if len(got) != 2 || got[0].GetCursor().GetDeliveredSeqId() != 2 || len(got[1].GetMessages()) != 1 {
 			t.Errorf("the sync has %v", got)
 		}

@@ -214,7 +214,9 @@ func TestAConversationWithoutFanOutGrowsBeyondARecipientSet(t *testing.T) {
 			return change
 		}
 		for n := range tidemark.MaxRecipients / tidemark.MaxParticipantChanges {
-			must(c.admin.SetParticipants(ctx, "conv/1", thousand(n)))(t)
+			change := thousand(n)
+			change.ChannelAbove = new(uint64) // or it would become a channel by itself
+			must(c.admin.SetParticipants(ctx, "conv/1", change))(t)
 		}
 		change := joining("bob")
 		_, err := c.admin.SetParticipants(ctx, "conv/1", change)
