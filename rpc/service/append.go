@@ -95,7 +95,8 @@ func (ap *appender) reachesSet(a *fsm.Append) bool {
 		return true
 	}
 	always, err := ap.store.AlwaysFansOut(a.Draft.Timeline)
-	if a.AsUser && !always && err == nil {
+	// An append with a fan-out of its own skips a plain set, and a user's reaches the set of any conversation.
+	if own := a.SkipSet || !a.FanOut.None(); err == nil && (always && own || !always && a.AsUser) {
 		always, err = ap.guard.isConversation(a.Draft.Timeline)
 	}
 	ap.faults.checkCorrupt(err) // a stream may hand an error on late, or not at all
