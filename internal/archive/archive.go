@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -116,10 +117,20 @@ func (a *Archive) PresentGrace() time.Duration {
 		return a.Grace
 	}
 	longest, known := a.KeptFor()
-	if !known { // A new or restored node has heard of no schedule yet.
-		longest = a.store.Applied().ArchiveGrace
+	if !known || a.servesFormerBackups() { // A new node has heard of no schedule yet, and a restored one not of all.
+		longest = max(longest, a.store.Applied().ArchiveGrace)
 	}
 	return max(a.Grace, longest)
+}
+
+// servesFormerBackups reports whether backups of a former cluster may still be kept. They end with its adoption.
+func (a *Archive) servesFormerBackups() bool {
+	applied := a.store.Applied()
+	state, err := a.state()
+	return err != nil || slices.ContainsFunc(state.Owners, func(o query.ArchiveOwner) bool {
+		former := !o.Foreign && o.History != state.Own(applied.History)
+		return former && (o.Adopted == 0 || applied.Time.Go().Sub(o.Adopted.Go()) < applied.ArchiveGrace)
+	})
 }
 
 func (a *Archive) history() tidemark.History { return a.store.Applied().History }

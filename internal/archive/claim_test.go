@@ -236,6 +236,28 @@ func TestTheGraceFollowsTheBackups(t *testing.T) {
 	})
 }
 
+// A restored cluster may hear of a short schedule long before the monthly one runs again.
+func TestARestoredClusterKeepsTheGraceOfItsPredecessor(t *testing.T) {
+	inBubble(t, func(t *testing.T, n *node) {
+		n.keptFor = func() (time.Duration, bool) { return 4 * grace, true }
+		n.start(n.bucket.Bucket)
+		n.fill("conv/1", 1, 30)
+		pass(ripe)
+		next, name := n.restored(2), n.name()
+		n.stop()
+		next.keptFor = func() (time.Duration, bool) { return grace, true }
+		next.start(n.bucket.Bucket)
+		must.Get(0, next.archive.Adopt(t.Context(), name))
+		must.Get(next.archive.Allow(t.Context()))
+		if pass(3 * grace); next.status().Grace != 4*grace {
+			t.Errorf("the grace is %v while the predecessor's backups are kept", next.status().Grace)
+		}
+		if pass(2 * grace); next.status().Grace != grace {
+			t.Errorf("the grace is %v after they have expired", next.status().Grace)
+		}
+	})
+}
+
 func TestCopyFromBeforeTheArchiveStaysOut(t *testing.T) {
 	inBubble(t, func(t *testing.T, live *node) {
 		live.stop()
