@@ -25,8 +25,8 @@ func trimCommand(a *kit.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trim TIMELINE --first N | --keep N",
 		Short: "Trim the oldest messages of a timeline",
-		Long: `Remove the messages before a SeqId, or all but the newest ones, for good. Their message ids can be
-appended again. Readers that have not read them yet learn where the timeline begins now.
+		Long: `Remove the messages before a SeqId, or all but the newest ones, for good. Their message ids hold
+for at least seven days. Readers that have not read them yet learn where the timeline begins now.
 
 If the trim would leave no message, and standard input and standard error are a terminal, the
 command asks first. --yes skips the question.`,
