@@ -33,7 +33,7 @@ test("tagged messages and reactions are verified and shown", async (t) => {
   for (const device of [early, await open("late")]) {
     const window = await shows(device, "root,reply");
     assert.equal(window.messages[1].attributes["tidemark.tags"], "thread/1\n@bob");
-    assert.equal(window.timeline.unread, 2);
+    await until((observer) => device.window(timeline, 0, 9, observer), (w) => w.timeline.unread === 2);
     assert.equal((await device.stats()).differences, 0);
   }
 });
