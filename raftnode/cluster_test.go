@@ -267,7 +267,7 @@ func testStaleness(t *testing.T) {
 	c := newCluster(t, logstore.WAL, 3, nil)
 	c.propose("a")
 	leader := c.leader()
-	eventually(t, "the leader is not stale", func() bool { return leader.Staleness() == 0 })
+	eventually(t, "the leader is fresh", func() bool { return leader.Staleness() < time.Second })
 	follower := c.followers(leader)[0]
 	eventually(t, "a follower is fresh", func() bool { return follower.Staleness() < time.Second })
 	// A follower that does not apply entries is stale, although heartbeats arrive.
@@ -302,13 +302,14 @@ func testNewLeaderIsStaleUntilItHasCaughtUp(t *testing.T) {
 	apply.close()
 	defer apply.open()
 	c.propose("b") // next has it, and has not applied it
+	acknowledged := time.Now()
 	c.lead(next.id)
 	eventually(t, "it leads", func() bool { return next.raft.State() == raft.Leader })
-	if next.Staleness() == 0 {
+	if time.Since(acknowledged) > next.Staleness() {
 		t.Error("a leader that lacks an acknowledged write says that it is not stale")
 	}
 	apply.open()
-	eventually(t, "it has caught up", func() bool { return next.Staleness() == 0 })
+	eventually(t, "it has caught up", func() bool { return next.Staleness() < time.Since(acknowledged) })
 	c.agree()
 }
 
@@ -322,7 +323,7 @@ func testLeaderIsStaleWhileItLagsBehindItsCommits(t *testing.T) {
 	c.propose("a")
 	c.agree()
 	leader := c.leader()
-	eventually(t, "the leader is not stale", func() bool { return leader.Staleness() == 0 })
+	eventually(t, "the leader is fresh", func() bool { return leader.Staleness() < time.Second })
 	var apply gate
 	leader.machine.mu.Lock()
 	leader.machine.beforeApply = apply.pass
@@ -331,14 +332,16 @@ func testLeaderIsStaleWhileItLagsBehindItsCommits(t *testing.T) {
 	defer apply.open()
 	pending := leader.ProposeAsync([]byte("b"))
 	eventually(t, "it is committed", func() bool { return leader.raft.CommitIndex() > leader.machine.Applied().Index })
-	if leader.Staleness() == 0 {
+	committed := time.Now()
+	time.Sleep(time.Second) // virtual time, in which the leader runs rounds
+	if time.Since(committed) > leader.Staleness() {
 		t.Error("a leader that lacks a committed write says that it is not stale")
 	}
 	apply.open()
 	if _, err := pending.Wait(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it has caught up", func() bool { return leader.Staleness() == 0 })
+	eventually(t, "it has caught up", func() bool { return leader.Staleness() < time.Since(committed) })
 }
 
 // An epoch that begins just after this node has lost leadership ends by itself. Otherwise the node

@@ -16,15 +16,7 @@ type peerService struct{ node *Node }
 var _ peer.Service = peerService{}
 
 // Term implements peer.Service.
-func (s peerService) Term(context.Context) (term uint64, heard time.Duration, err error) {
-	term = s.node.raft.CurrentTerm()
-	heard = s.node.elections.HeardLeader(term)
-	// The term is unchanged, so this node had not voted for a later leader when it heard this one.
-	if s.node.raft.CurrentTerm() != term {
-		heard = peer.NotHeard
-	}
-	return term, heard, nil
-}
+func (s peerService) Term(context.Context) (uint64, error) { return s.node.raft.CurrentTerm(), nil }
 
 // ReadIndex implements peer.Service.
 func (s peerService) ReadIndex(ctx context.Context, follower string, itsTerm uint64) (index, term uint64, err error) {
@@ -35,7 +27,7 @@ func (s peerService) ReadIndex(ctx context.Context, follower string, itsTerm uin
 func (s peerService) answer(from string, q question.Question) (a question.Answer, err error) {
 	switch q.Kind {
 	case question.Term:
-		a.Term, a.Heard, err = s.Term(s.node.ctx)
+		a.Term, err = s.Term(s.node.ctx)
 	case question.ReadIndex:
 		a.Index, a.Term, err = s.ReadIndex(s.node.ctx, from, q.Argument)
 	case question.Commit:

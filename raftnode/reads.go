@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/raftnode/internal/reads"
 )
 
@@ -13,6 +14,13 @@ import (
 // during a round share the next one. The error wraps tidemark.ErrNoLeader if no leader is known or
 // the leader does not answer, and tidemark.ErrStopping if the node stops.
 func (n *Node) ReadIndex(ctx context.Context) (uint64, error) { return n.reads.Index(ctx) }
+
+// UnconfirmedIndex is ReadIndex without a round, for a client that has a majority confirm the view. It does not wait.
+// The view is nil unless this node is an established leader.
+func (n *Node) UnconfirmedIndex() (uint64, *cluster.View) { return n.reads.Unconfirmed() }
+
+// View is this node's part of such a majority.
+func (n *Node) View() cluster.View { return n.reads.View() }
 
 // awaitReadIndex returns when this node has applied every write that was acknowledged before the call.
 func (n *Node) awaitReadIndex(ctx context.Context) error {
@@ -40,11 +48,7 @@ var _ raftlog.CommitSeeker = (*Node)(nil)
 // Never is the staleness of a node that has not caught up since it started.
 const Never = reads.Never
 
-// Staleness returns how old the data of this node may be. The node has everything that was
-// acknowledged, or shown by a linearizable read, longer ago than that. The result is 0 on a leader
-// that has applied everything committed, as long as a majority of the voters will not elect another
-// leader. It is Never if the node has not caught up since it started.
-//
-// The result 0 assumes that HeartbeatTimeout is the same on all nodes, and that monotonic clocks run equally fast.
-// internal/reads/staleness.go has the proof, with all its assumptions. A linearizable read assumes none of that.
+// Staleness returns how old the data of this node may be, also if it leads. The node has everything that was
+// acknowledged, or shown by a linearizable read, longer ago than that. It is Never if the node has not caught up since
+// it started.
 func (n *Node) Staleness() time.Duration { return n.reads.Staleness() }

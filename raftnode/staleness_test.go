@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -94,7 +96,7 @@ func testStalenessOfAReplacedLeader(t *testing.T) {
 	})
 	c.propose("before")
 	old := c.leader()
-	eventually(t, "it is fresh", func() bool { return old.Staleness() == 0 })
+	eventually(t, "it is fresh", func() bool { return old.Staleness() < time.Second })
 	gates[old.id].close()
 	defer gates[old.id].open()
 	old.ProposeAsync([]byte("stuck"))
@@ -185,4 +187,50 @@ func testTransferOfAnEarlierTermEnds(t *testing.T) {
 		t.Error("it does not lead any more")
 	}
 	c.propose("after")
+}
+
+// The voters take a leader whose port refuses them for dead, and elect another one at once.
+func TestStalenessOfALeaderThatSeemsDead(t *testing.T) {
+	bubble.Run(t, testStalenessOfALeaderThatSeemsDead)
+}
+
+func testStalenessOfALeaderThatSeemsDead(t *testing.T) {
+	var mu sync.Mutex
+	var cutID, cutAddress string
+	var open []net.Conn
+	c := newCluster(t, logstore.WAL, 3, func(cfg *Config) {
+		id, dial := cfg.NodeID, cfg.DialContext
+		cfg.DialContext = func(ctx context.Context, kind, address string) (net.Conn, error) {
+			conn, err := dial(ctx, kind, address)
+			mu.Lock()
+			defer mu.Unlock()
+			if err == nil && (id == cutID || address == cutAddress) {
+				return nil, errors.Join(syscall.ECONNREFUSED, conn.Close())
+			} else if err == nil {
+				open = append(open, conn)
+			}
+			return conn, err
+		}
+	})
+	c.propose("before")
+	c.agree()
+	old := c.leader()
+	time.Sleep(time.Second) // virtual time, in which the voters confirm it
+	mu.Lock()
+	cutID, cutAddress = old.id, old.mux.Advertise()
+	for _, conn := range open {
+		conn.Close()
+	}
+	mu.Unlock()
+	eventually(t, "another acknowledges a write", func() bool {
+		return slices.ContainsFunc(c.followers(old), func(node *testNode) bool {
+			_, err := node.Propose(testContext(t), []byte("after"))
+			return err == nil
+		})
+	})
+	const since = time.Millisecond
+	time.Sleep(since)
+	if age := old.Staleness(); age < since || !old.IsLeader() {
+		t.Fatalf("says that its data is %s old, and that it leads: %v", age, old.IsLeader())
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net"
 	"sync"
 	"time"
@@ -124,18 +123,13 @@ func (c *Clients) Close() error {
 	return errors.Join(errs...)
 }
 
-// Term returns the peer's current term, and the time since it last heard the leader of that term,
-// or NotHeard.
-func (c *Client) Term(ctx context.Context) (term uint64, heard time.Duration, err error) {
+// Term returns the peer's current term.
+func (c *Client) Term(ctx context.Context) (uint64, error) {
 	r, err := c.api.Term(ctx, &peerpb.TermRequest{})
 	if err != nil {
-		return 0, NotHeard, fromStatus(c.id, err)
+		return 0, fromStatus(c.id, err)
 	}
-	heard = NotHeard
-	if r.HeardNanos != nil {
-		heard = time.Duration(min(r.GetHeardNanos(), math.MaxInt64))
-	}
-	return r.GetTerm(), heard, nil
+	return r.GetTerm(), nil
 }
 
 // ReadIndex asks the peer, which should be the leader, for a read index and its term. The follower is this

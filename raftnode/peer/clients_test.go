@@ -22,24 +22,22 @@ type fakeService struct {
 	term atomic.Uint64
 	err  error
 	info Info
-	// heard is the answer to Term.
-	heard time.Duration
-	hang  chan struct{}
+	hang chan struct{}
 	// clocks is the answer to Clock.
 	clocks Clocks
 	// resigned is the last leader that called Resign.
 	resigned atomic.Pointer[Candidate]
 }
 
-func (f *fakeService) Term(ctx context.Context) (uint64, time.Duration, error) {
+func (f *fakeService) Term(ctx context.Context) (uint64, error) {
 	if f.hang != nil {
 		select {
 		case <-f.hang:
 		case <-ctx.Done():
-			return 0, NotHeard, ctx.Err()
+			return 0, ctx.Err()
 		}
 	}
-	return f.term.Load(), f.heard, f.err
+	return f.term.Load(), f.err
 }
 
 func (f *fakeService) ReadIndex(context.Context, string, uint64) (uint64, uint64, error) {
@@ -99,11 +97,8 @@ func TestPeerServiceRoundTrip(t *testing.T) {
 	serve(t, n2, svc)
 	client := get(t, openClients(t, n1), "n2", n2.Advertise())
 	ctx := testContext(t)
-	for _, want := range []time.Duration{0, 3 * time.Second, NotHeard} {
-		svc.heard = want
-		if term, heard, err := client.Term(ctx); err != nil || term != 7 || heard != want {
-			t.Errorf("term is %d, heard %v ago, want %v: %v", term, heard, want, err)
-		}
+	if term, err := client.Term(ctx); err != nil || term != 7 {
+		t.Errorf("term is %d, %v", term, err)
 	}
 	if index, term, err := client.ReadIndex(ctx, "n2", 7); err != nil || index != 42 || term != 7 {
 		t.Errorf("read index is %d in term %d, %v", index, term, err)
@@ -137,7 +132,7 @@ func TestErrorsKeepTheirIdentity(t *testing.T) {
 	for _, w := range wireErrors {
 		svc.err = fmt.Errorf("in words: %w", w.err)
 		for name, call := range map[string]func() error{
-			"term":       func() error { _, _, err := client.Term(testContext(t)); return err },
+			"term":       func() error { _, err := client.Term(testContext(t)); return err },
 			"read index": func() error { _, _, err := client.ReadIndex(testContext(t), "", 0); return err },
 			"info":       func() error { _, err := client.Info(testContext(t)); return err },
 		} {
@@ -153,7 +148,7 @@ func TestErrorsKeepTheirIdentity(t *testing.T) {
 		}
 	}
 	svc.err = io.ErrShortWrite
-	if _, _, err := client.Term(testContext(t)); err == nil || errors.Is(err, tidemark.ErrNotLeader) || !strings.Contains(err.Error(), "short write") {
+	if _, err := client.Term(testContext(t)); err == nil || errors.Is(err, tidemark.ErrNotLeader) || !strings.Contains(err.Error(), "short write") {
 		t.Errorf("an unknown error arrives as %v", err)
 	}
 }
@@ -166,12 +161,12 @@ func TestCallsEndWithTheirContext(t *testing.T) {
 	client := get(t, openClients(t, n1), "n2", n2.Advertise())
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, _, err := client.Term(ctx); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := client.Term(ctx); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("error is %v, want a deadline", err)
 	}
 	ctx, cancel = context.WithCancel(t.Context())
 	cancel()
-	if _, _, err := client.Term(ctx); !errors.Is(err, context.Canceled) {
+	if _, err := client.Term(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("error is %v, want a cancellation", err)
 	}
 }
@@ -189,7 +184,7 @@ func testClientFindsARestartedPeerSoon(t *testing.T) {
 	address := n2.Advertise()
 	server := serve(t, n2, &fakeService{})
 	client := get(t, openClients(t, n1), "n2", address)
-	if _, _, err := client.Term(testContext(t)); err != nil {
+	if _, err := client.Term(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	server.Stop()
@@ -197,7 +192,7 @@ func testClientFindsARestartedPeerSoon(t *testing.T) {
 	// The peer is down until the backoff has reached its limit.
 	for range 20 {
 		start := time.Now()
-		if _, _, err := client.Term(testContext(t)); err == nil {
+		if _, err := client.Term(testContext(t)); err == nil {
 			t.Fatal("a stopped peer answered")
 		} else if took := time.Since(start); took > 2*time.Second {
 			t.Fatalf("it took %v to learn that the peer is away: %v", took, err)
@@ -208,7 +203,7 @@ func testClientFindsARestartedPeerSoon(t *testing.T) {
 	serve(t, n2, &fakeService{})
 	back := time.Now()
 	for {
-		_, _, err := client.Term(testContext(t))
+		_, err := client.Term(testContext(t))
 		if err == nil {
 			break
 		}
@@ -226,7 +221,7 @@ func TestRefusedPeerSaysWhy(t *testing.T) {
 	n2 := openMux(t, "n2", func(c *Config) { c.Registry = newMemRegistry(map[string]string{"n1": "before"}) })
 	serve(t, n2, &fakeService{})
 	client := get(t, openClients(t, n1), "n2", n2.Advertise())
-	if _, _, err := client.Term(testContext(t)); err == nil || !strings.Contains(err.Error(), "another data directory") {
+	if _, err := client.Term(testContext(t)); err == nil || !strings.Contains(err.Error(), "another data directory") {
 		t.Errorf("error is %v", err)
 	}
 	if r := n1.waitRefusal(t, false, ReasonDialerChanged); !r.OwnDataReplaced() {
@@ -243,7 +238,7 @@ func TestClientsAreCachedAndRemoved(t *testing.T) {
 	if again := get(t, clients, "n2", n2.Advertise()); again != client {
 		t.Error("the same peer got a second connection")
 	}
-	if _, _, err := client.Term(testContext(t)); err != nil {
+	if _, err := client.Term(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	if other := get(t, clients, "n2", "127.0.0.1:1"); other == client {
@@ -251,12 +246,12 @@ func TestClientsAreCachedAndRemoved(t *testing.T) {
 	}
 	eventually(t, "the old connection to close", func() bool { return n1.Conns()[KindGRPC] == 0 && n2.Conns()[KindGRPC] == 0 })
 	client = get(t, clients, "n2", n2.Advertise())
-	if _, _, err := client.Term(testContext(t)); err != nil {
+	if _, err := client.Term(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	clients.Remove("n2")
 	clients.Remove("n3")
-	if _, _, err := client.Term(testContext(t)); err == nil {
+	if _, err := client.Term(testContext(t)); err == nil {
 		t.Error("a removed client answered")
 	}
 	eventually(t, "the removed connection to close", func() bool { return n2.Conns()[KindGRPC] == 0 })

@@ -61,8 +61,8 @@ type raftService struct {
 	r *raft.Raft
 }
 
-func (s raftService) Term(context.Context) (uint64, time.Duration, error) {
-	return s.r.CurrentTerm(), NotHeard, nil
+func (s raftService) Term(context.Context) (uint64, error) {
+	return s.r.CurrentTerm(), nil
 }
 
 func leader(members []*member) *member {
@@ -93,7 +93,7 @@ func testClusterOnOnePortEach(t *testing.T) {
 				}
 				// The node outside the quorum may learn the term later.
 				eventually(t, "node "+m.mux.cfg.NodeID+" to answer with the leader's term", func() bool {
-					term, _, err := get(t, l.clients, m.mux.cfg.NodeID, m.mux.Advertise()).Term(testContext(t))
+					term, err := get(t, l.clients, m.mux.cfg.NodeID, m.mux.Advertise()).Term(testContext(t))
 					if err != nil {
 						t.Fatalf("node %s answers %v", m.mux.cfg.NodeID, err)
 					}

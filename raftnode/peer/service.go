@@ -16,9 +16,8 @@ import (
 // Service answers the calls of other nodes. An error that wraps one of wireErrors wraps the same
 // error on the calling node.
 type Service interface {
-	// Term returns the current Raft term, never a cached one, and the time since this node last
-	// heard the leader of that term, or NotHeard.
-	Term(ctx context.Context) (term uint64, heard time.Duration, err error)
+	// Term returns the current Raft term, never a cached one.
+	Term(ctx context.Context) (uint64, error)
 	// ReadIndex returns an index that covers every write acknowledged before the call, and the
 	// leader's term. The follower asks, and was in its term then; 0 says that its version does not
 	// report it. A node that does not lead returns tidemark.ErrNotLeader. It never forwards the
@@ -100,9 +99,6 @@ func introduction(p *peerpb.Introduction) Introduction {
 	}
 	return i
 }
-
-// NotHeard is returned by Term if the node knows no leader of its term, or would elect another one.
-const NotHeard = time.Duration(-1)
 
 // Candidate is a node that wants to stand for election.
 type Candidate struct {
@@ -221,15 +217,11 @@ type server struct {
 }
 
 func (s server) Term(ctx context.Context, _ *peerpb.TermRequest) (*peerpb.TermResponse, error) {
-	term, heard, err := s.svc.Term(ctx)
+	term, err := s.svc.Term(ctx)
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	r := &peerpb.TermResponse{Term: term}
-	if heard >= 0 {
-		r.HeardNanos = proto.Uint64(uint64(heard))
-	}
-	return r, nil
+	return &peerpb.TermResponse{Term: term}, nil
 }
 
 func (s server) ReadIndex(ctx context.Context, r *peerpb.ReadIndexRequest) (*peerpb.ReadIndexResponse, error) {

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -47,7 +48,7 @@ type Shown struct {
 
 // readGate holds a read back until this node may answer it, and says which history and position the answer shows.
 type readGate struct {
-	node        Follower
+	node        Node
 	commits     raftlog.CommitSeeker
 	store       Store
 	admission   *admission
@@ -76,18 +77,41 @@ func (g *readGate) await(ctx context.Context, c *Consistency) (age time.Duration
 		}
 		return age, g.refuseHistory(c) // the node may have learnt the cluster's name while it waited
 	case Local:
-		age := g.node.Staleness()
-		if c.Bounded && age > c.MaxStaleness {
-			return 0, fmt.Errorf("%w: last heard from a leader %v ago; the bound is %v", tidemark.ErrStale,
-				age.Round(time.Millisecond), c.MaxStaleness)
+		if age := g.node.Staleness(); !c.Bounded || age <= c.MaxStaleness {
+			return age, nil
 		}
-		return age, nil
+		return 0, g.refresh(ctx, c.MaxStaleness)
 	default:
 		if err := g.awaitReadIndex(ctx); err != nil {
 			return 0, err
 		}
 		return 0, g.refuseHistory(c)
 	}
+}
+
+// refresh has a leader run a round, because its staleness has passed the bound of a local read. Any other node refuses
+// the read.
+func (g *readGate) refresh(ctx context.Context, bound time.Duration) error {
+	if g.node.IsLeader() {
+		waiting, cancel := context.WithTimeout(ctx, patienceOf(ctx, refreshWait))
+		defer cancel()
+		if err := g.awaitNewReadIndex(waiting); err == nil || errors.Is(err, tidemark.ErrOverloaded) {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: last heard from a leader %v ago; the bound is %v", tidemark.ErrStale,
+		g.node.Staleness().Round(time.Millisecond), bound)
+}
+
+// refreshWait is longer than a round between continents. A leader that is cut off refuses the read after it.
+const refreshWait = time.Second
+
+// patienceOf returns the longest wait that leaves a tenth of the caller's time, so that a refusal still reaches it.
+func patienceOf(ctx context.Context, most time.Duration) time.Duration {
+	if deadline, bounded := ctx.Deadline(); bounded {
+		return min(most, time.Until(deadline)*9/10)
+	}
+	return most
 }
 
 type oneReadIndexKey struct{}
@@ -125,16 +149,12 @@ func (g *readGate) awaitNewReadIndex(ctx context.Context) error {
 	return g.node.WaitApplied(ctx, index)
 }
 
-// awaitPosition waits until this node has applied the position: up to SessionWait, and never for
-// the last tenth of the caller's time, so that the answer still reaches the caller.
+// awaitPosition waits until this node has applied the position, up to SessionWait.
 func (g *readGate) awaitPosition(ctx context.Context, position tidemark.Position) error {
 	if plantedSessionForgets() {
 		return nil
 	}
-	wait := g.sessionWait
-	if deadline, bounded := ctx.Deadline(); bounded {
-		wait = min(wait, time.Until(deadline)*9/10)
-	}
+	wait := patienceOf(ctx, g.sessionWait)
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	err := g.refuseBeyond(waiting, position)

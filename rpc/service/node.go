@@ -36,7 +36,7 @@ type Follower interface {
 	ReadIndex(ctx context.Context) (uint64, error)
 	// WaitApplied returns when this node has applied index, or the error of ctx.
 	WaitApplied(ctx context.Context, index uint64) error
-	// Staleness returns how long ago this node last heard from a leader; 0 on the leader.
+	// Staleness returns how old this node's data may be.
 	Staleness() time.Duration
 }
 

@@ -36,11 +36,7 @@ type Elections struct {
 	detector failureDetector
 	Canvass  Canvass
 	// kicked holds a token when Run should look again at once.
-	kicked chan struct{}
-	// asking counts the canvass requests that this node is answering right now. supported is when,
-	// and in which term, it last found that it would support another leader. See hears.
-	asking    atomic.Int32
-	supported atomic.Pointer[support]
+	kicked    chan struct{}
 	candidacy atomic.Pointer[candidacy]
 	refused   refusedVotes
 	// resigned is set once this node has asked for another leader.

@@ -41,8 +41,8 @@ type failureDetector struct {
 
 	mu   sync.Mutex
 	seen leaderObservation
-	// heardAt is when the leader was last heard.
-	heardAt time.Time
+	// heard says that the leader was heard since it was first seen.
+	heard bool
 	// quiet is how long the leader has been silent, or how long there has been none.
 	quiet time.Duration
 	// cause is CauseDead or CauseResigned once the node knows it of the leader, since concluded.
@@ -63,7 +63,7 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 	d.seen = now
 	switch {
 	case now.leader != before.leader || now.term != before.term:
-		d.quiet, d.cause, d.endedBefore, d.heardAt = 0, "", now.heard.Ended, time.Time{}
+		d.quiet, d.cause, d.endedBefore, d.heard = 0, "", now.heard.Ended, false
 		if now.heard.Streams == 0 && now.heard.Ended > 0 {
 			// The node has heard from this leader, or it would not know it, and the connection has
 			// ended already.
@@ -75,7 +75,7 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 		}
 	case now.leader != "" && (now.heard.At.After(before.heard.At) || now.heard.Busy):
 		// The leader is alive. That refutes an earlier conclusion, except a recent resignation.
-		d.quiet, d.heardAt = 0, time.Now()
+		d.quiet, d.heard = 0, true
 		if d.cause == CauseDead || d.cause == CauseResigned && time.Since(d.concluded) >= d.resignationLasts {
 			d.cause = ""
 		}
@@ -94,9 +94,8 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 func (d *failureDetector) backdate(now time.Time, elapsed time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.quiet == 0 && !d.heardAt.IsZero() && !d.seen.heard.Busy {
+	if d.quiet == 0 && d.heard && !d.seen.heard.Busy {
 		d.quiet = min(max(now.Sub(d.seen.heard.At), 0), elapsed)
-		d.heardAt = now.Add(-d.quiet)
 	}
 }
 
@@ -126,17 +125,6 @@ func (d *failureDetector) leader() (id string, term uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.seen.leader, d.seen.term
-}
-
-// heard returns how long ago the leader of term was last heard. ok is false if this node knows no
-// leader of that term, considers it gone, or has not heard from it yet.
-func (d *failureDetector) heard(term uint64) (ago time.Duration, ok bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.seen.leader == "" || d.seen.term != term || d.cause != "" || d.heardAt.IsZero() {
-		return 0, false
-	}
-	return time.Since(d.heardAt), true
 }
 
 // suspects reports whether all connections of the leader have ended. The node should then probe the

@@ -160,9 +160,6 @@ func (e *Elections) Answer(candidate peer.Candidate) (granted bool, why string) 
 	if candidate.Stands {
 		return e.Canvass.Extend(candidate.ID), e.cfg.NodeID + " has not agreed, or not lately"
 	}
-	// This comes first: a leader that finds no opponent must not have missed this request.
-	e.asking.Add(1)
-	defer e.asking.Add(-1)
 	if e.Raft.State() == raft.Leader && !e.HasResigned(e.Raft.CurrentTerm()) {
 		return false, e.cfg.NodeID + " leads"
 	}
@@ -188,7 +185,6 @@ func (e *Elections) Answer(candidate peer.Candidate) (granted bool, why string) 
 	if candidate.Poll {
 		return e.Canvass.Support(candidate, e.Candidate())
 	}
-	e.support(e.Raft.CurrentTerm())
 	ok, reason := e.Canvass.Support(candidate, e.Candidate())
 	if ok && leader != "" && leader != candidate.ID && leader != e.cfg.NodeID {
 		// Raft's main loop may be reading a snapshot from the old leader, and could not vote
@@ -209,48 +205,4 @@ func (e *Elections) Candidate() peer.Candidate {
 		c.LastIndex, c.LastTerm = max(c.LastIndex, a.Index), a.Term
 	}
 	return c
-}
-
-// supportMemory is longer than a canvass and the election after it, unless one of the processes is
-// paused.
-const supportMemory = 30 * time.Second
-
-// support records that this node may be part of an election in term.
-func (e *Elections) support(term uint64) { e.supported.Store(&support{term, time.Now()}) }
-
-// hears returns how long ago the leader of term was last heard. ok is false while this node may be
-// part of an election against that leader: from before the node considers its support until
-// supportMemory after it last gave it in this term.
-func (e *Elections) hears(term uint64) (ago time.Duration, ok bool) {
-	ago, ok = e.detector.heard(term)
-	if !ok || e.asking.Load() > 0 { // read before supported, which is set before asking goes down
-		return 0, false
-	}
-	last := e.supported.Load()
-	return ago, last == nil || last.term != term || time.Since(last.at) >= supportMemory
-}
-
-// Supports reports whether this node may be part of an election against the leader of term, which
-// may be this node itself.
-func (e *Elections) Supports(term uint64) bool {
-	last := e.supported.Load()
-	return e.asking.Load() > 0 || last != nil && last.term == term && time.Since(last.at) < supportMemory
-}
-
-// HeardLeader returns how long ago this node last heard the leader of term, or peer.NotHeard.
-// Package reads explains what a leader concludes from it.
-func (e *Elections) HeardLeader(term uint64) time.Duration {
-	ago, ok := e.hears(term)
-	_, leader := e.Raft.LeaderWithID()
-	if !ok || leader == "" || e.Raft.State() != raft.Follower {
-		return peer.NotHeard
-	}
-	// A message may have arrived and still wait for Raft's main loop, whose own timer has not seen
-	// it.
-	return max(ago, time.Since(e.Raft.LastContact()))
-}
-
-type support struct {
-	term uint64
-	at   time.Time
 }

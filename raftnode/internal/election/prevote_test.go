@@ -112,42 +112,6 @@ func TestSupportOfACandidateThatYieldsIsShort(t *testing.T) {
 	})
 }
 
-// No voter reports that it hears its leader while it may be part of an election.
-func TestWhoSupportsAnotherDoesNotHearItsLeader(t *testing.T) {
-	t.Parallel()
-	e := New(Config{NodeID: "n2", HeartbeatTimeout: time.Second})
-	e.detector.observe(leaderObservation{"n1", 4, peer.Heard{At: time.Now(), Streams: 1}}, 0)
-	if _, ok := e.hears(4); ok {
-		t.Error("a leader is heard that has only been seen")
-	}
-	e.detector.observe(leaderObservation{"n1", 4, peer.Heard{At: time.Now().Add(1), Streams: 1}}, 0)
-	if ago, ok := e.hears(4); !ok || ago < 0 {
-		t.Errorf("a leader is not heard that speaks: %v", ago)
-	}
-	if _, ok := e.hears(5); ok {
-		t.Error("the leader of another term is heard")
-	}
-	e.asking.Add(1)
-	if _, ok := e.hears(4); ok {
-		t.Error("the leader is heard while a canvass is decided on")
-	}
-	e.support(4)
-	e.asking.Add(-1)
-	if _, ok := e.hears(4); ok {
-		t.Error("the leader is heard though another candidate is supported")
-	}
-	for _, s := range []support{{4, time.Now().Add(-2 * supportMemory)}, {3, time.Now()}} {
-		e.supported.Store(&s)
-		if _, ok := e.hears(4); !ok {
-			t.Errorf("the leader is not heard, though another candidate was supported only in %v", s)
-		}
-	}
-	e.detector.conclude("n1", 4, CauseResigned, time.Now())
-	if _, ok := e.hears(4); ok {
-		t.Error("a leader is heard that has resigned")
-	}
-}
-
 func TestPollBindsNoVoter(t *testing.T) {
 	t.Parallel()
 	c, own := &Canvass{self: "n3"}, peer.Candidate{ID: "n3", LastIndex: 10}

@@ -56,7 +56,6 @@ func (e *Elections) stand(cause string) {
 		return
 	}
 	defer e.Canvass.withdraw()
-	e.support(e.Raft.CurrentTerm())
 	if !e.stillLeaderless(term) {
 		return
 	}

@@ -6,7 +6,7 @@
 //	0       8     its number          0       8     the number of the question
 //	8       1     Kind                8       8     term
 //	9       8     argument            16      8     index
-//	                                  24      8     heard, in nanoseconds
+//	                                  24      8     all ones: 0.6 takes other values for a promise not to vote
 //	                                  32      1     0, or which error it is; see failures
 //	                                  33      1+n   the error as text
 //
@@ -18,7 +18,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
-	"time"
+	"math"
 
 	"tidemark"
 )
@@ -27,7 +27,7 @@ import (
 type Kind uint8
 
 const (
-	// Term asks for Answer.Term and Answer.Heard, as peer.Service.Term does.
+	// Term asks for Answer.Term, as peer.Service.Term does.
 	Term Kind = 1
 	// ReadIndex asks the leader for a read index, as peer.Service.ReadIndex does. The argument is the term of the
 	// asking node. The answer is also a commit that a follower may apply: see package commits.
@@ -44,10 +44,7 @@ type Question struct {
 }
 
 // Answer has the fields that the Kind of its question names. The others are zero.
-type Answer struct {
-	Term, Index uint64
-	Heard       time.Duration
-}
+type Answer struct{ Term, Index uint64 }
 
 const (
 	questionBytes = 17
@@ -92,7 +89,7 @@ func appendReply(b []byte, r reply) []byte {
 	b = binary.BigEndian.AppendUint64(b, r.number)
 	b = binary.BigEndian.AppendUint64(b, r.answer.Term)
 	b = binary.BigEndian.AppendUint64(b, r.answer.Index)
-	b = binary.BigEndian.AppendUint64(b, uint64(r.answer.Heard))
+	b = binary.BigEndian.AppendUint64(b, math.MaxUint64)
 	if r.err == nil {
 		return append(b, 0, 0)
 	}
@@ -125,10 +122,6 @@ func readReply(from io.Reader, b *[answerBytes]byte) (reply, error) {
 		r.err = remoteError{string(text), failures[code]}
 		return r, nil
 	}
-	r.answer = Answer{
-		Term:  binary.BigEndian.Uint64(b[8:]),
-		Index: binary.BigEndian.Uint64(b[16:]),
-		Heard: time.Duration(binary.BigEndian.Uint64(b[24:])),
-	}
+	r.answer = Answer{Term: binary.BigEndian.Uint64(b[8:]), Index: binary.BigEndian.Uint64(b[16:])}
 	return r, nil
 }

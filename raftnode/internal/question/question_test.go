@@ -60,7 +60,7 @@ func testAnswersAndErrorsArrive(t *testing.T) {
 		if err := errs[q.Argument]; err != nil {
 			return Answer{Index: 9}, fmt.Errorf("%s: %w%s", from, err, strings.Repeat(".", 1000))
 		}
-		return Answer{Term: uint64(q.Kind), Index: 1 << 60, Heard: peer.NotHeard}, nil
+		return Answer{Term: uint64(q.Kind), Index: 1 << 60}, nil
 	})
 	for i, sent := range errs[1:] {
 		r := <-ask(c, Question{Term, uint64(i + 1)})
@@ -71,7 +71,7 @@ func testAnswersAndErrorsArrive(t *testing.T) {
 			t.Errorf("%v arrived as %#v", sent, r.err)
 		}
 	}
-	want := Answer{Term: uint64(ReadIndex), Index: 1 << 60, Heard: peer.NotHeard}
+	want := Answer{Term: uint64(ReadIndex), Index: 1 << 60}
 	if r := <-ask(c, Question{Kind: ReadIndex}); r.answer != want || r.err != nil {
 		t.Errorf("got %+v, want %+v", r, want)
 	}

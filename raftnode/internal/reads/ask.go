@@ -48,7 +48,7 @@ func (r *Reads) call(round context.Context, member raft.Server, q question.Quest
 	case err != nil:
 		a.err = err
 	case q.Kind == question.Term:
-		a.Term, a.Heard, a.err = client.Term(ctx)
+		a.Term, a.err = client.Term(ctx)
 	default:
 		a.Index, a.Term, a.err = client.ReadIndex(ctx, r.cfg.NodeID, q.Argument)
 	}

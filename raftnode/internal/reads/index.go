@@ -44,12 +44,8 @@ import (
 // So the entry at R has the term T, is committed, and is on this node's disk. That is what package commits needs to
 // let a follower apply it at once.
 
-// readPoint is the answer of a round. On a leader, a majority will not elect another leader before
-// unopposed, which is zero if no majority says so; see Staleness.
-type readPoint struct {
-	index, term uint64
-	unopposed   time.Time
-}
+// readPoint is the answer of a round.
+type readPoint struct{ index, term uint64 }
 
 // Index returns a read index for this node's own reads; raftnode.Node.ReadIndex lists the errors.
 func (r *Reads) Index(ctx context.Context) (uint64, error) {
@@ -104,9 +100,12 @@ func (r *Reads) roundAsking(caller context.Context, first []string) (readPoint, 
 	start := time.Now()
 	ctx, cancel := r.within(caller)
 	defer cancel()
-	point, err := r.confirmLeadership(ctx, func(ctx context.Context, term uint64) (time.Time, error) {
+	point, err := r.confirmLeadership(ctx, func(ctx context.Context, term uint64) error {
 		return r.majorityAtMost(ctx, term, first)
 	})
+	if err == nil && r.cfg.Applied().Index >= point.index {
+		r.caughtUp(start)
+	}
 	r.plantedTakeLease(start, point.term, err)
 	r.countRound(caller, "leader", start, err)
 	return point, err
@@ -117,8 +116,8 @@ func (r *Reads) readIndexFor(ctx context.Context, follower string, itsTerm uint6
 	if itsTerm == 0 || !r.isMajorityWith(follower) {
 		return r.leaderReads.wait(ctx)
 	}
-	return r.confirmLeadership(ctx, func(_ context.Context, term uint64) (unopposed time.Time, err error) {
-		return time.Time{}, termAtMost(follower, itsTerm, term)
+	return r.confirmLeadership(ctx, func(_ context.Context, term uint64) error {
+		return termAtMost(follower, itsTerm, term)
 	})
 }
 
@@ -135,21 +134,20 @@ func (r *Reads) isMajorityWith(other string) bool {
 
 // confirmLeadership takes the steps above, with majorityAtMost for the third.
 func (r *Reads) confirmLeadership(
-	ctx context.Context, majorityAtMost func(context.Context, uint64) (time.Time, error),
+	ctx context.Context, majorityAtMost func(context.Context, uint64) error,
 ) (readPoint, error) {
 	term := r.cfg.Raft.CurrentTerm()
 	if err := r.established(ctx, term); err != nil {
 		return readPoint{}, err
 	}
 	index := r.cfg.Synced(r.cfg.Raft.CommitIndex())
-	unopposed, err := majorityAtMost(ctx, term)
-	if err != nil {
+	if err := majorityAtMost(ctx, term); err != nil {
 		return readPoint{}, err
 	}
 	if !r.cfg.Leadership.Leads(term) {
 		return readPoint{}, tidemark.ErrNotLeader
 	}
-	return readPoint{index, term, unopposed}, nil
+	return readPoint{index, term}, nil
 }
 
 // established waits until the state machine has applied an entry of term, which this node leads.

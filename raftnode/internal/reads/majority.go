@@ -12,7 +12,6 @@ import (
 	"tidemark"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/internal/question"
-	"tidemark/raftnode/peer"
 )
 
 // Step 3 needs any majority, so a round first asks only the voters that were the majority of the last round. If one
@@ -29,12 +28,11 @@ const slowAnswer = time.Millisecond
 
 // majorityAtMost returns nil once a majority of the voters report that their term is at most term.
 // The voters are those of the latest configuration. It differs by at most one voter from any
-// configuration that could elect the next leader, so the majorities share a node. Until unopposed,
-// none of that majority will support the election of another leader. It is zero if there is no such
-// time; see Staleness. The voters in first are asked first, if they can be a majority with this node.
-func (r *Reads) majorityAtMost(ctx context.Context, term uint64, first []string) (unopposed time.Time, err error) {
+// configuration that could elect the next leader, so the majorities share a node. The voters in first are
+// asked first, if they can be a majority with this node.
+func (r *Reads) majorityAtMost(ctx context.Context, term uint64, first []string) error {
 	voters := membership.Voters(r.cfg.Members())
-	count := newTally(term, len(voters), r.cfg.HeartbeatTimeout/2)
+	count := tally{term: term, voters: len(voters)}
 	answers := make(chan answer, len(voters))
 	askAll := func(voters []raft.Server) {
 		for _, v := range voters {
@@ -56,14 +54,14 @@ func (r *Reads) majorityAtMost(ctx context.Context, term uint64, first []string)
 				if err == nil {
 					r.lastMajority.Store(&count.agreed)
 				}
-				return count.unopposed, err
+				return err
 			}
 			if a.err == nil {
 				continue
 			}
 		case <-slow:
 		case <-ctx.Done():
-			return time.Time{}, count.failure(ctx.Err())
+			return count.failure(ctx.Err())
 		}
 		askAll(spare)
 		spare = nil
@@ -100,28 +98,15 @@ func (r *Reads) askTerm(ctx context.Context, voter raft.Server, term uint64, ans
 		r.ask(ctx, voter, question.Question{Kind: question.Term}, r.plantedOldAnswer(voter, answers))
 		return
 	}
-	own := answer{Answer: question.Answer{Term: term}, from: r.cfg.NodeID}
-	if r.cfg.SupportsElection(term) {
-		own.Heard = peer.NotHeard
-	}
-	answers <- own
+	answers <- answer{Answer: question.Answer{Term: term}, from: r.cfg.NodeID}
 }
 
 // tally counts the answers of one round.
 type tally struct {
 	term   uint64
 	voters int
-	// quiet is until when a voter supports no election if it has heard this leader at the beginning of the round.
-	quiet, unopposed time.Time
-	agreed           []string
-	errs             []error
-}
-
-// newTally must be called before the first question is sent. A voter supports no election for a time after it has
-// heard its leader.
-func newTally(term uint64, voters int, loyal time.Duration) *tally {
-	quiet := time.Now().Add(loyal)
-	return &tally{term: term, voters: voters, quiet: quiet, unopposed: quiet}
+	agreed []string
+	errs   []error
 }
 
 // add reports whether the round is decided, and how. The error wraps tidemark.ErrNotLeader if the voter is in a later
@@ -132,7 +117,7 @@ func (t *tally) add(a answer) (done bool, err error) {
 	} else if err := termAtMost(a.from, a.Term, t.term); err != nil {
 		return true, err
 	} else {
-		t.agree(a)
+		t.agreed = append(t.agreed, a.from)
 	}
 	switch {
 	case len(t.agreed) > t.voters/2:
@@ -141,15 +126,6 @@ func (t *tally) add(a answer) (done bool, err error) {
 		return true, t.failure(nil)
 	}
 	return false, nil
-}
-
-func (t *tally) agree(a answer) {
-	t.agreed = append(t.agreed, a.from)
-	if a.Heard < 0 || a.Term < t.term {
-		t.unopposed = time.Time{}
-	} else if until := t.quiet.Add(-a.Heard); until.Before(t.unopposed) {
-		t.unopposed = until
-	}
 }
 
 // failure is the error of a round without a majority. cause may be nil.

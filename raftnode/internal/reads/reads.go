@@ -1,5 +1,5 @@
 // Package reads tells a node when it may answer a read from its own state: at which index a read is linearizable, and
-// how stale its state may be. index.go and staleness.go each have their proof.
+// how stale its state may be. index.go, unconfirmed.go and staleness.go each have their proof.
 package reads
 
 import (
@@ -11,7 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/raftnode/internal/question"
 	"tidemark/raftnode/peer"
 )
@@ -19,9 +21,9 @@ import (
 // Config is all that Reads knows of its node.
 type Config struct {
 	// NodeID and the times are those of raftnode.Config.
-	NodeID                                       string
-	HeartbeatTimeout, PeerTimeout, ProbeInterval time.Duration
-	Metrics                                      Metrics
+	NodeID                     string
+	PeerTimeout, ProbeInterval time.Duration
+	Metrics                    Metrics
 	// Context ends when the node stops. Stopping reports whether its shutdown has begun.
 	Context  context.Context
 	Stopping func() bool
@@ -36,10 +38,13 @@ type Config struct {
 	Learn func(index, term uint64)
 	// Members returns the latest configuration.
 	Members func() raft.Configuration
+	// History is that of the handshake between nodes. Incarnation identifies this node's data directory, and Known
+	// returns that of another member.
+	History     func() tidemark.History
+	Incarnation string
+	Known       func(id string) (incarnation string, ok bool)
 	// LeaderChanged returns a channel that is closed when the leader changes.
 	LeaderChanged func() <-chan struct{}
-	// SupportsElection reports whether this node may be part of an election against the leader of term.
-	SupportsElection func(term uint64) bool
 
 	// Applied and WaitApplied are those of the state machine. Progress returns a channel that is closed when it has
 	// applied more entries.
@@ -60,9 +65,6 @@ type Raft interface {
 type Leadership interface {
 	// Leads reports whether Raft leads in term.
 	Leads(term uint64) bool
-	// Keeps reports whether this node leads in term, and has neither resigned nor told another one to start an
-	// election.
-	Keeps(term uint64) bool
 }
 
 // Metrics are what Reads measures.
@@ -77,12 +79,15 @@ type Metrics struct {
 // Reads serves the reads of one node. All methods are safe for concurrent use.
 type Reads struct {
 	cfg Config
+	// name is that of this node in views, and lastView is the last result of Unconfirmed.
+	name     string
+	lastView atomic.Pointer[cluster.View]
 
 	leaderReads, followerReads sharedRounds[readPoint]
 	// lastMajority has the ids of the voters that confirmed the last round of this node as the leader.
 	lastMajority atomic.Pointer[[]string]
 	// fresh is the last moment up to which this node is known to have everything.
-	fresh atomic.Pointer[caughtUp]
+	fresh atomic.Pointer[time.Time]
 	// answerTime is how long the last probe waited for its read index.
 	answerTime atomic.Int64
 	// plantedLease and plantedAnswers stay empty outside test builds; see planted.go.
@@ -92,7 +97,7 @@ type Reads struct {
 
 // New starts nothing. Staleness needs a goroutine that runs Probe.
 func New(cfg Config) *Reads {
-	r := &Reads{cfg: cfg}
+	r := &Reads{cfg: cfg, name: voterName(cfg.NodeID, cfg.Incarnation)}
 	r.leaderReads = sharedRounds[readPoint]{run: r.leaderRound, lifetime: cfg.Context}
 	r.followerReads = sharedRounds[readPoint]{run: r.followerRound, lifetime: cfg.Context}
 	r.lastMajority.Store(new([]string))
