@@ -13,9 +13,9 @@ const (
 )
 
 // lane is the queue of one principal in one class. It controls its delay as CoDel does (Nichols and Jacobson,
-// "Controlling Queue Delay", 2012), in the form for servers with an adaptive order (Maurer, "Fail at Scale", 2015):
-// a burst is served in order. A standing queue drops what is older than target, and serves the newest first,
-// whose caller most likely still waits. Each lane is judged by itself, so one principal's flood drops only its own.
+// "Controlling Queue Delay", 2012), in the form for servers (Maurer, "Fail at Scale", 2015): a burst waits, and a
+// standing queue drops what is older than target. Waiters are served in order. Each lane is judged by itself, so one
+// principal's flood drops only its own.
 type lane struct {
 	key laneKey
 	// turn is its place in Pool.turns.
@@ -53,13 +53,6 @@ func (l *lane) answer(w *waiter, err error) {
 func (l *lane) isLate() bool { return !l.slowSince.IsZero() && l.slowLast.Sub(l.slowSince) >= interval }
 
 func (l *lane) oldest() *waiter { return l.waiters.Front().Value.(*waiter) }
-
-func (l *lane) next() *waiter {
-	if l.isLate() {
-		return l.waiters.Back().Value.(*waiter)
-	}
-	return l.oldest()
-}
 
 // shed judges the lane, which must not be empty, and drops what is too old if it is late.
 func (l *lane) shed(now time.Time) {

@@ -261,7 +261,7 @@ func (p *Pool) next(now time.Time) (chosen *lane, w *waiter) {
 	for class := range p.turns {
 		l := p.firstOf(Class(class), now)
 		if l != nil && (chosen == nil || l.oldest().since.Before(chosen.oldest().since)) {
-			chosen, w = l, l.next()
+			chosen, w = l, l.oldest()
 		}
 		if chosen != nil && p.granted%agingTurn != agingTurn-1 {
 			break
@@ -283,7 +283,7 @@ func (p *Pool) firstOf(class Class, now time.Time) (first *lane) {
 			p.endIfEmpty(l)
 			continue
 		}
-		switch w := l.next(); {
+		switch w := l.oldest(); {
 		case p.checkShares(w.client, w.n, 1) != nil:
 		case !p.even:
 			return l

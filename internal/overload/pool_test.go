@@ -149,7 +149,7 @@ func TestShortWaitsAndBurstsAreServedInOrder(t *testing.T) {
 	}
 }
 
-func TestALateLaneServesTheNewestFirst(t *testing.T) {
+func TestALateLaneServesTheOldestThatItKeeps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := NewPool(1, Caps{})
 		_ = p.TryTake(Client{}, 1)
@@ -163,8 +163,8 @@ func TestALateLaneServesTheNewestFirst(t *testing.T) {
 			time.Sleep(10 * time.Millisecond)
 		}
 		p.Release(Client{}, 1)
-		if synctest.Wait(); served.Load() != 149 {
-			t.Errorf("call %d was served, want the last one", served.Load())
+		if synctest.Wait(); served.Load() != 140 {
+			t.Errorf("call %d was served, want the one that has waited for 100 ms", served.Load())
 		}
 	})
 }
