@@ -77,6 +77,7 @@ func (c *Client) AppendBatch(ctx context.Context, drafts []Draft, opts ...BatchO
 // batch is the state of one AppendBatch across its calls.
 type batch struct {
 	c       *Client
+	ticket  uint64
 	atomic  bool
 	drafts  []Draft
 	items   []*pb.AppendRequest
@@ -89,6 +90,7 @@ type batch struct {
 
 func newBatch(c *Client, drafts []Draft, o batchOptions) (*batch, error) {
 	b := &batch{c: c, atomic: o.atomic, drafts: slices.Clone(drafts), results: make([]BatchResult, len(drafts))}
+	b.ticket = c.lines.tickets.Add(1)
 	expected := maps.Clone(o.expected)
 	for i := range b.drafts {
 		draft := &b.drafts[i]
@@ -118,7 +120,7 @@ func (b *batch) attempt(ctx context.Context) (time.Duration, error) {
 		request.Items = append(request.Items, b.items[i])
 	}
 	var node *endpoint
-	kind := call{name: "AppendBatch", write: true, repeatable: true}
+	kind := call{name: "AppendBatch", write: true, repeatable: true, request: request, ticket: b.ticket}
 	reply, err := do(ctx, b.c, kind, func(ctx context.Context, to *endpoint) (*pb.AppendBatchResponse, error) {
 		node = to
 		reply, err := to.timelines.AppendBatch(ctx, request)

@@ -15,7 +15,7 @@ type Client struct {
 	search  searchServers
 	appends *pipeline
 	seen    atomic.Pointer[seen]
-	budget  retryBudget
+	lines   lines
 
 	// closing ends when Close begins. It ends tails and change feeds, which never end by
 	// themselves.
@@ -40,7 +40,7 @@ type Client struct {
 // New does not connect: the first call does. Its error wraps [tidemark.ErrInvalid] and names the
 // invalid endpoint or option.
 func New(endpoints []string, opts ...Option) (*Client, error) {
-	c := &Client{options: defaultOptions()}
+	c := &Client{options: defaultOptions(), lines: lines{byKey: map[lineKey]*line{}}}
 	c.seen.Store(new(seen))
 	for _, option := range opts {
 		option(&c.options)

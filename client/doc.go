@@ -83,7 +83,8 @@
 // # Retries and errors
 //
 // The client finds the leader, follows it, and retries what is safe to retry, until the context of
-// the call ends. Give every call a context with a deadline.
+// the call ends. Give every call a context with a deadline. If the cluster is overloaded, calls wait
+// in the client and are sent oldest first; see docs/reference/overload.md.
 //
 // An error tells what happened to a write:
 //

@@ -95,9 +95,13 @@ type failure struct {
 	err error
 	// retryAfter is the pause that the node asked for, or 0.
 	retryAfter time.Duration
+	// ofConversation reports whether a refusal concerns only one conversation or sender.
+	ofConversation bool
 	// leaderID and leader are the id and the client address of the leader, if the node named one.
 	leaderID, leader string
 }
+
+func (f *failure) isOverload() bool { return errors.Is(f.err, tidemark.ErrOverloaded) }
 
 // isOfArchive reports whether the cause is the object store, which all nodes share.
 func (f *failure) isOfArchive() bool {
@@ -162,6 +166,7 @@ func understand(endpoint string, err error) *failure {
 	}
 	metadata := info.GetMetadata()
 	f.leaderID, f.leader = metadata["leader_id"], metadata["leader_address"]
+	f.ofConversation = metadata["scope"] == "conversation"
 	verdict, meaning := meaningOf(st.Code(), info.GetReason(), st.Message(), metadata)
 	if violation != nil && meaning == tidemark.ErrInvalid {
 		meaning = &tidemark.InvalidError{Field: violation.GetField(), Rule: violation.GetDescription()}

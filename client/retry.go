@@ -64,6 +64,10 @@ type call struct {
 	node *endpoint
 	// first, if not nil, is an attempt that the caller has made itself.
 	first *forwarding.Attempt
+	// request, if not nil, tells which conversation and sender a refusal may concern.
+	request any
+	// ticket is the call's place among all calls of the client. 0 stands for a new call.
+	ticket uint64
 }
 
 // do repeats attempt until it succeeds, fails with an error that a retry would repeat, or ctx ends.
@@ -71,6 +75,7 @@ func do[T any](
 	ctx context.Context, c *Client, call call, attempt func(context.Context, *endpoint) (T, error),
 ) (result T, err error) {
 	r := retrier{c: c, call: call, wait: backoff{base: c.options.backoffBase, limit: c.options.backoffMax}}
+	defer r.leaveLine()
 	if call.first != nil {
 		if err := r.resume(ctx, call.first); err != nil {
 			return result, err
@@ -85,14 +90,13 @@ func do[T any](
 	defer c.calls.Done()
 	for {
 		r.skipLastMoment(ctx)
-		if err := r.ended(ctx); err != nil {
+		if err := r.awaitTurn(ctx); err != nil {
 			return result, err
 		}
 		node := r.choose(ctx)
 		result, f := once(ctx, &r, node, attempt)
 		if f == nil {
 			c.nodes.succeeded(node)
-			c.budget.successes.Add(1)
 			return result, nil
 		}
 		if err := r.afterFailure(ctx, node, f); err != nil {
@@ -106,9 +110,9 @@ func (r *retrier) afterFailure(ctx context.Context, node *endpoint, f *failure) 
 	if err := r.conclude(ctx, node, f); err != nil {
 		return err
 	}
-	c, call := r.c, &r.call
-	asked, overloaded := f.retryAfter, errors.Is(f.err, tidemark.ErrOverloaded)
-	if !overloaded && !r.awaitsArchive() && !f.isWithheld() && call.node == nil && c.nodes.hasOther(node) {
+	r.keepPlace(ctx, f)
+	c, call, asked := r.c, &r.call, f.retryAfter
+	if !f.isOverload() && !r.awaitsArchive() && !f.isWithheld() && call.node == nil && c.nodes.hasOther(node) {
 		// The pause is for this node. Another one may answer at once.
 		asked = 0
 	}
@@ -116,9 +120,7 @@ func (r *retrier) afterFailure(ctx context.Context, node *endpoint, f *failure) 
 	if call.write {
 		early = c.nodes.otherLeads(node, f, r.wait.failures)
 	}
-	if c.sleep(ctx, r.wait.next(asked), early); overloaded {
-		c.awaitBudget(ctx, &r.wait)
-	}
+	c.sleep(ctx, r.wait.next(asked), early)
 	return nil
 }
 
@@ -133,6 +135,7 @@ type positioned interface{ GetPosition() []byte }
 func ask[Q any, R positioned](
 	ctx context.Context, c *Client, call call, method timelineMethod[Q, R], request Q,
 ) (R, error) {
+	call.request = request
 	return do(ctx, c, call, func(ctx context.Context, node *endpoint) (reply R, err error) {
 		if reply, err = method(node.timelines, ctx, request); err != nil {
 			return reply, err
@@ -156,6 +159,8 @@ type retrier struct {
 	c    *Client
 	call call
 	wait backoff
+	// place is nil until the call has met a line or a refusal.
+	place *place
 	// timeouts counts the attempts that took too long.
 	timeouts int
 	// maybe reports whether an earlier attempt may have been applied.
@@ -311,8 +316,9 @@ func (r *retrier) cause(ctx context.Context) error {
 }
 
 // ended returns the error of a call that must end now, or nil.
-func (r *retrier) ended(ctx context.Context) error {
-	cause := r.cause(ctx)
+func (r *retrier) ended(ctx context.Context) error { return r.endedBy(r.cause(ctx)) }
+
+func (r *retrier) endedBy(cause error) error {
 	switch {
 	case cause == nil:
 		return nil

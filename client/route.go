@@ -30,10 +30,7 @@ func (r *route) Conn() *grpc.ClientConn { return r.link.ClientConn }
 
 func (r *route) Timeout() time.Duration { return r.c.options.stallTimeout }
 
-func (r *route) Succeeded() {
-	r.c.nodes.succeeded(r.node)
-	r.c.budget.successes.Add(1)
-}
+func (r *route) Succeeded() { r.c.nodes.succeeded(r.node) }
 
 func (r *route) GivesUp(waited time.Duration) bool {
 	if waited >= r.c.options.suspicion() {

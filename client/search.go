@@ -64,8 +64,9 @@ func (c *Client) Search(ctx context.Context, request *pb.SearchRequest) (*pb.Sea
 	defer end()
 	r := retrier{c: c, call: call{name: "Search"}}
 	r.wait = backoff{base: c.options.backoffBase, limit: c.options.backoffMax}
+	defer r.leaveLine()
 	for attempt := 0; ; attempt++ {
-		if err := r.ended(ctx); err != nil {
+		if err := r.awaitTurn(ctx); err != nil {
 			return nil, err
 		}
 		at := c.search.current.Load()
@@ -81,6 +82,7 @@ func (c *Client) Search(ctx context.Context, request *pb.SearchRequest) (*pb.Sea
 		if err := r.conclude(ctx, nil, f); err != nil {
 			return nil, err
 		}
+		r.keepPlace(ctx, f)
 		c.search.current.CompareAndSwap(at, (at+1)%int64(len(c.search.all)))
 		c.sleep(ctx, r.wait.next(f.retryAfter), nil)
 	}

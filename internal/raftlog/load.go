@@ -88,5 +88,9 @@ func (l *Load) After(joins int) int {
 	return weight
 }
 
+// ErrConversationBusy is tidemark.ErrOverloaded for a reason that does not apply to the client's calls for other
+// conversations or senders.
+var ErrConversationBusy = fmt.Errorf("%w", tidemark.ErrOverloaded)
+
 // ErrTooMuchWork refuses a heavy command because too many others wait, in its conversation or in all of them.
-var ErrTooMuchWork = fmt.Errorf("%w: too many deliveries to inboxes wait", tidemark.ErrOverloaded)
+var ErrTooMuchWork = fmt.Errorf("%w: too many deliveries to inboxes wait", ErrConversationBusy)

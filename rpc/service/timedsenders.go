@@ -6,12 +6,14 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/raftlog"
 )
 
 // limitTimed is the name of the refusals in this file, for Meter.Refused.
 const limitTimed = "messages with timers"
 
-var errTimersLag = fmt.Errorf("%w: no more %s, until the overdue ones are removed", tidemark.ErrOverloaded, limitTimed)
+var errTimersLag = fmt.Errorf("%w: no more %s, until the overdue ones are removed",
+	raftlog.ErrConversationBusy, limitTimed)
 
 // timerKeeper is a Housekeeper that runs the timers; a *housekeeping.Keeper is one.
 type timerKeeper interface {

@@ -17,6 +17,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/overload/retryafter"
+	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -242,6 +243,9 @@ func metadataOf(err error) map[string]string {
 	}
 	if elsewhere := (*cluster.NotLeaderError)(nil); errors.As(err, &elsewhere) {
 		return map[string]string{"leader_id": elsewhere.Leader.ID, "leader_address": elsewhere.Leader.ClientAddress}
+	}
+	if errors.Is(err, raftlog.ErrConversationBusy) {
+		return map[string]string{"scope": "conversation"}
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
+	"tidemark/internal/raftlog"
 	"tidemark/rpc/service"
 )
 
@@ -235,4 +236,13 @@ func wantReason(t *testing.T, err error, code codes.Code, reason string) (*errde
 		t.Fatalf("got %v; want the reason %s", info, reason)
 	}
 	return info, told.Details()
+}
+
+func TestARefusalSaysIfItConcernsOneConversation(t *testing.T) {
+	t.Parallel()
+	for err, scope := range map[error]string{raftlog.ErrTooMuchWork: "conversation", tidemark.ErrOverloaded: ""} {
+		if item := ItemOf(err); item.GetReason() != "OVERLOADED" || item.GetMetadata()["scope"] != scope {
+			t.Errorf("%v gives %v", err, item)
+		}
+	}
 }
