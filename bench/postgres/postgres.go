@@ -162,6 +162,7 @@ func (s *System) Start(ctx context.Context, dir string) (_ system.Cluster, err e
 	data := filepath.Join(dir, "primary")
 	if err := process.Run(
 		ctx, s.as, s.program("initdb"), "-D", data, "-U", superuser, "-A", "trust", "-E", "UTF8", "--locale", "C",
+		"--no-sync",
 	); err != nil {
 		return nil, err
 	}
@@ -210,7 +211,7 @@ func (s *System) startStandbys(ctx context.Context, c *cluster, dir string, addr
 		data := filepath.Join(dir, name)
 		if err := process.Run(
 			ctx, s.as, s.program("pg_basebackup"), "-d", url(c.primary)+"&application_name="+name, "-D", data, "-R",
-			"-X", "stream", "-c", "fast",
+			"-X", "stream", "-c", "fast", "--no-sync",
 		); err != nil {
 			return err
 		}

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"tidemark/internal/testbed/imday"
 )
 
 // The sizes that all works share.
@@ -74,6 +76,8 @@ type Work struct {
 	// Timelines are appended to or read at random. Each has Backlog messages before. A Day has
 	// Users instead.
 	Timelines, Backlog, Users int
+	// Mix replaces the default mix of a Day, unless it is nil.
+	Mix imday.Mix
 	// Callers each make one call at a time. With a Rate, so many calls a second are due, whether
 	// earlier ones have ended or not (an open loop).
 	Callers int

@@ -9,8 +9,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -19,6 +21,7 @@ import (
 	"tidemark/bench/internal/growth"
 	"tidemark/bench/internal/peers"
 	"tidemark/bench/internal/suite"
+	"tidemark/bench/internal/zones"
 )
 
 // groups are in the order of measurement.
@@ -68,11 +71,20 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	if o.rewrite {
 		return o.Rewrite(selected)
 	}
-	lock, err := o.claimDirectories()
-	if err != nil {
+	if err := o.findDirectories(); err != nil {
 		return err
 	}
-	defer lock.Close()
+	if name := os.Getenv(zonedExperiment); name != "" { // the parent has the lock, and writes the page
+		selected = slices.DeleteFunc(selected, func(e suite.Experiment) bool { return e.Name != name })
+		o.Page = ""
+	} else {
+		lock, err := o.lock()
+		if err != nil {
+			return err
+		}
+		defer lock.Close()
+		o.InZones = func(ctx context.Context, name string) error { return o.runInZones(ctx, name, args) }
+	}
 	if err := o.findBuilds(ctx); err != nil {
 		return err
 	}
@@ -88,21 +100,34 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	return o.Run(ctx, selected)
 }
 
-// claimDirectories keeps a second run out of Dir until the file is closed. It would remove the first one's data.
-func (o *options) claimDirectories() (lock *os.File, err error) {
+// zonedExperiment is the variable that names the only experiment of a process that runInZones has started.
+const zonedExperiment = "SUITE_ZONED_EXPERIMENT"
+
+// runInZones runs this program again with the same arguments, so that the loads in its own process have the delays too.
+func (o *options) runInZones(ctx context.Context, experiment string, args []string) error {
+	cmd := exec.CommandContext(ctx, "/proc/self/exe", args...)
+	cmd.Env = append(os.Environ(), zonedExperiment+"="+experiment)
+	cmd.Stdout, cmd.Stderr = o.Out, o.Progress
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	return zones.Run(cmd)
+}
+
+func (o *options) findDirectories() (err error) {
 	if _, err := os.Stat("../cmd/tidemark"); err != nil {
-		return nil, errors.New("run it in the directory bench")
+		return errors.New("run it in the directory bench")
 	}
 	o.Repository = ".."
 	o.Stores = cmp.Or(o.Stores, filepath.Join(o.Dir, "stores"))
 	for _, dir := range []*string{&o.Repository, &o.Dir, &o.Stores} {
 		if *dir, err = filepath.Abs(*dir); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
-		return nil, err
-	}
+	return os.MkdirAll(o.Dir, 0o755)
+}
+
+// lock keeps a second run out of Dir until the file is closed. It would remove the first one's data.
+func (o *options) lock() (lock *os.File, err error) {
 	if lock, err = os.Open(o.Dir); err != nil {
 		return nil, err
 	}

@@ -14,6 +14,14 @@ import (
 	"tidemark/bench/internal/suite"
 )
 
+func TestMain(m *testing.M) {
+	if os.Getenv(zonedExperiment) != "" {
+		main()
+		return
+	}
+	m.Run()
+}
+
 func parsed(line string) ([]suite.Experiment, error) {
 	o := &options{Runner: suite.Runner{Out: io.Discard}}
 	return o.parse(strings.Fields(line))
@@ -118,11 +126,15 @@ func TestExperimentsOnRealServers(t *testing.T) {
 		participants --participations 10000
 		tags --tags-round 1s --tags-messages 2000
 		peers-append-1 peers-read --systems tidemark --peers-scale 0.1
-		mix --mix-users 100 --mix-round 1s
+		mix-loopback --mix-users 100 --mix-round 500ms
 		age --conversations 100 --young 500 --aged 2000 --callers 4 --peers=false
 			--duration 1s --warmup 1s --sustained 2s --quiet 2s`)
 	args = append(args, "rush", "--rush-flags",
 		"--users 60 --online 50 --conversations 4 --largest-group 10 --modes plain --rates 20 --duration 1s --warmup 1s")
+	sections := 20
+	if os.Getuid() == 0 {
+		args, sections = append(args, "mix-zones"), sections+1
+	}
 	if err := run(t.Context(), append(args, "--dir", dir, "--page", page), t.Output(), t.Output()); err != nil {
 		t.Fatal(err)
 	}
@@ -130,7 +142,7 @@ func TestExperimentsOnRealServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Count(string(text), "<!-- measured: "); got != 20 {
+	if got := strings.Count(string(text), "<!-- measured: "); got != sections {
 		t.Errorf("the page has %d sections:\n%s", got, text)
 	}
 	for pattern, want := range map[string]int{"stores/*.tmb": 5, "turns/*": 0} {

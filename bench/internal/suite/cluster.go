@@ -180,8 +180,12 @@ func (t *Turn) Erase(ctx context.Context) error {
 }
 
 // StartOther starts another system without data, for a Standalone variant. Its servers stop with the turn, and their
-// data is removed also after a failure. The error wraps system.ErrNotInstalled if the system is missing.
+// data is removed also after a failure. The error wraps system.ErrNotInstalled if the system is missing. Later parts
+// of a load get the same servers.
 func (t *Turn) StartOther(ctx context.Context, s system.System) (system.Servers, error) {
+	if t.other != nil {
+		return t.other, nil
+	}
 	version, err := s.Prepare(ctx, system.Env{Module: filepath.Join(t.runner.Repository, "bench"), Build: t.runner.Dir})
 	if err != nil {
 		return nil, err
@@ -194,16 +198,18 @@ func (t *Turn) StartOther(ctx context.Context, s system.System) (system.Servers,
 	}
 	t.Defer(func() error { return os.RemoveAll(dirs[0]) })
 	// The servers may run as another user.
-	if err := errors.Join(os.Chmod(t.Dir, 0o755), os.Chmod(dirs[0], 0o755), syncDisk(t.Dir)); err != nil {
+	if err := errors.Join(os.Chmod(t.Dir, 0o755), os.Chmod(dirs[0], 0o755)); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	cluster, err := s.Start(ctx, dirs[0])
-	if err == nil {
-		t.Defer(cluster.Stop)
+	if err != nil {
+		return nil, err
 	}
-	return cluster, err
+	t.Defer(cluster.Stop)
+	t.other = cluster
+	return cluster, syncDisk(t.Dir)
 }
 
 // Join describes another node with the flags of the others. It does not start the node.

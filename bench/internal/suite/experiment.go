@@ -29,6 +29,11 @@ type Experiment struct {
 	Charts []Chart
 	// Shared lets the variants of a round follow each other on one cluster. Otherwise each gets a new one.
 	Shared bool
+	// Parts, if not 0, has the clusters of a round run side by side. They take turns at each part of their loads, so
+	// the figures of a ratio are measured seconds apart. Load is called for each Turn.Part. It excludes Shared.
+	Parts int
+	// Zones measures with the delays of package zones.
+	Zones bool
 	// Reference names the variant by which the others are divided. It is empty for no ratios.
 	Reference string
 	// Rounds is how often each variant is measured; 0 for once.

@@ -135,7 +135,7 @@ func (r report) ratios(t Table, variant string) (cells []string) {
 		switch {
 		case !ok || own == variant:
 			cells = append(cells, "")
-		case r.lead(t.RankBy, variant, own) > 0 && !slices.Contains(t.Ours, variant):
+		case (s.median < 1) != (r.unit(t.RankBy) == Nanoseconds) && !slices.Contains(t.Ours, variant):
 			cells = append(cells, "**"+s.text(Number)+"**")
 		default:
 			cells = append(cells, s.text(Number))

@@ -34,6 +34,8 @@ type Runner struct {
 	Resume bool
 	// Page, if not empty, is a Markdown file that gets the reports once all experiments are complete.
 	Page string
+	// InZones has another process run an experiment with Zones. It is nil in that process.
+	InZones func(ctx context.Context, experiment string) error
 	// Out gets the reports and the goals, and Progress a line about each thing that is done.
 	Out, Progress io.Writer
 }
@@ -135,6 +137,9 @@ func (r *Runner) run(ctx context.Context, e *Experiment) (folder string, err err
 	if e.Command != nil {
 		return folder, r.command(ctx, e, folder)
 	}
+	if e.Zones && r.InZones != nil {
+		return folder, r.InZones(ctx, e.Name)
+	}
 	if err := r.measure(ctx, e, all, folder); err != nil {
 		return "", err
 	}
@@ -153,13 +158,18 @@ func (r *Runner) measure(ctx context.Context, e *Experiment, all *results, folde
 	}
 	// A missing system may be installed by now.
 	all.Turns = slices.DeleteFunc(all.Turns, func(m measured) bool { return m.Missing })
-	steps := schedule(e, r.buildsOf(e), cmp.Or(r.Rounds, e.Rounds, 1))
-	for i, s := range steps {
-		if all.has(s.round, contender{s.variants[0].Name, s.build.Name}) {
+	rounds := cmp.Or(r.Rounds, e.Rounds, 1)
+	steps, together := schedule(e, r.buildsOf(e), rounds), 1
+	if e.Parts > 0 {
+		together = len(steps) / rounds
+	}
+	lacks := func(s step) bool { return !all.has(s.round, contender{s.variants[0].Name, s.build.Name}) }
+	for some := range slices.Chunk(steps, together) {
+		if !slices.ContainsFunc(some, lacks) {
 			continue
 		}
-		r.say("%s, step %d of %d: round %d, %s build", e.Name, i+1, len(steps), s.round, s.build.Name)
-		turns, err := r.take(ctx, e, s, folder)
+		r.say("%s, round %d of %d", e.Name, some[0].round, rounds)
+		turns, err := r.take(ctx, e, some, nil, folder)
 		if err != nil {
 			return err
 		}
@@ -212,21 +222,44 @@ func (s step) needs(e *Experiment) (Cluster, Fill) {
 	return e.Cluster, e.Fill
 }
 
-func (r *Runner) take(ctx context.Context, e *Experiment, s step, folder string) (turns []measured, err error) {
+// take starts the cluster of each step beyond those that are started, and then runs the loads.
+func (r *Runner) take(
+	ctx context.Context, e *Experiment, steps []step, started []*Turn, folder string,
+) (turns []measured, err error) {
+	if len(started) == len(steps) {
+		return loads(ctx, steps, started, max(e.Parts, 1))
+	}
+	s := steps[len(started)]
 	cluster, fill := s.needs(e)
-	err = r.onCluster(ctx, e.Name, s.build, cluster, fill, func(ctx context.Context, t *Turn) error {
+	name := fmt.Sprint(e.Name, "-", len(started)+1)
+	err = r.onCluster(ctx, name, s.build, cluster, fill, func(ctx context.Context, t *Turn) (err error) {
 		t.Results = folder
-		for _, v := range s.variants {
-			t.Say("%s", v.Name)
-			t.measured = measured{contender: contender{v.Name, s.build.Name}, Round: s.round}
-			if err := t.load(ctx, v); err != nil {
-				return fmt.Errorf("round %d, %s, %s build: %w", s.round, v.Name, s.build.Name, err)
-			}
-			turns = append(turns, t.measured)
-		}
-		return nil
+		turns, err = r.take(ctx, e, steps, append(started, t), folder)
+		return err
 	})
 	return turns, err
+}
+
+// loads lets the clusters take turns at each part of a load.
+func loads(ctx context.Context, steps []step, clusters []*Turn, parts int) (turns []measured, err error) {
+	for n := range steps[0].variants {
+		for part := range parts {
+			for i, s := range steps {
+				t, v := clusters[i], s.variants[n]
+				if t.Part = part; part == 0 {
+					t.measured = measured{contender: contender{v.Name, s.build.Name}, Round: s.round}
+				}
+				t.Say("%s, %s build", v.Name, s.build.Name)
+				if err := t.load(ctx, v); err != nil {
+					return nil, fmt.Errorf("round %d, %s, %s build: %w", s.round, v.Name, s.build.Name, err)
+				}
+			}
+		}
+		for _, t := range clusters {
+			turns = append(turns, t.measured)
+		}
+	}
+	return turns, nil
 }
 
 func (t *Turn) load(ctx context.Context, v Variant) error {

@@ -98,6 +98,16 @@ func TestEachVariantAndBuildComesFirstInTurn(t *testing.T) {
 	}
 }
 
+func TestClustersSideBySideTakeTurnsAtEachPart(t *testing.T) {
+	r, _ := newRunner(t, 2)
+	j := &journal{}
+	e := j.experiment(2, "a", "p")
+	e.Parts, e.Variants[1].Standalone = 2, true
+	if mustRun(t, r, e); j.text != "||aApaAp"+"||pAapAa" {
+		t.Errorf("got %s", j.text)
+	}
+}
+
 func TestARunResumesOnlyWhatIsOfTheSameSetup(t *testing.T) {
 	const rest, all = "|a", "|a|b|b|a"
 	for name, c := range map[string]struct {
@@ -180,9 +190,9 @@ func TestStatistics(t *testing.T) {
 			t.Errorf("%v: got %s; want %s", s, got.text(Number), want)
 		}
 	}
-	// The machine changes its speed between the rounds, and the range of the ratio does not show that.
+	// The machine changes its speed between the rounds, and the ratio does not show that.
 	got, _ := series{1: 20, 2: 300, 3: 250}.over(series{1: 10, 2: 100, 3: 200})
-	if want := (spread{median: 2.5, least: 1.25, most: 3}); got != want {
+	if want := (spread{median: 2, least: 1.25, most: 3}); got != want {
 		t.Errorf("got %v; want %v", got, want)
 	}
 	for _, divisor := range []series{{}, {1: 0}, {2: 1}} {

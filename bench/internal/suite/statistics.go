@@ -22,8 +22,8 @@ func (s series) spread() (spread, bool) {
 	return spread{median: (v[(len(v)-1)/2] + v[len(v)/2]) / 2, least: v[0], most: v[len(v)-1]}, true
 }
 
-// over divides the medians, so the ratio agrees with the table. Its range is that of the ratios within single rounds,
-// which a drift of the machine does not widen. It returns false if there is nothing to divide by.
+// over returns the spread of the ratios within single rounds, which a drift of the machine does not move. It returns
+// false if there is nothing to divide by.
 func (s series) over(divisor series) (spread, bool) {
 	ratios := series{}
 	for round, value := range s {
@@ -31,14 +31,7 @@ func (s series) over(divisor series) (spread, bool) {
 			ratios[round] = value / divisor[round]
 		}
 	}
-	ratio, ok := ratios.spread()
-	above, _ := s.spread()
-	below, _ := divisor.spread()
-	if !ok || below.median == 0 {
-		return spread{}, false
-	}
-	ratio.median = above.median / below.median
-	return ratio, true
+	return ratios.spread()
 }
 
 // text leaves out a range that the unit's digits do not show.

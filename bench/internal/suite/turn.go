@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/bench/system"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/testbed/load"
@@ -30,8 +31,11 @@ type Turn struct {
 	// SDK and Plan have the rights of the admin. They are not set if there are no nodes.
 	SDK  *client.Client
 	Plan measure.Plan
+	// Part counts from 0. See Experiment.Parts.
+	Part int
 
 	runner     *Runner
+	other      system.Servers
 	serveFlags []string
 	cleanups   []func() error
 	measured   measured
