@@ -76,40 +76,6 @@ func (c *counter) listSent(user string, from tidemark.SeqID, limit int) (seqs []
 	return seqs[:min(len(seqs), limit)], err
 }
 
-// eachSent visits the entries of a user in an interval.
-func (c *counter) eachSent(user string, in interval, visit func(tidemark.SeqID)) (err error) {
-	s, name := &c.summary, keyOfUser(user)
-	if !s.isSpanned(user, in.first) {
-		err = c.view.scanSeries(appendSenderKey(nil, c.number, user, in.first), func(key, value []byte) (bool, error) {
-			_, run, err := decodeSent(key, value)
-			end := seqOfKey(key)
-			for seq := max(in.first, end+1-tidemark.SeqID(run)); seq <= min(end, in.last); seq++ {
-				visit(seq)
-			}
-			return end < in.last, err
-		})
-	}
-	if err != nil || !s.isSpanned(user, in.last) {
-		return err
-	}
-	visitSpan := func(one span) {
-		var room [spanSeqs]tidemark.SeqID
-		for _, seq := range one.appendSeqs(room[:0], in.first) {
-			if seq <= in.last {
-				visit(seq)
-			}
-		}
-	}
-	visitSpan(s.sender(name))
-	return c.view.scanSeries(appendSpanKey(nil, c.number, name, in.first), func(key, value []byte) (bool, error) {
-		written, err := decodeSpan(key, value)
-		if err == nil {
-			visitSpan(written)
-		}
-		return written.last < in.last, err
-	})
-}
-
 // firstVisible returns the first entry that counts for the reader of a cursor. h is the head as that reader sees it.
 func firstVisible(h *tidemark.Head, c *tidemark.Cursor) tidemark.SeqID { return max(h.First, c.Floor) }
 

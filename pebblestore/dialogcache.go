@@ -62,7 +62,7 @@ func (c *userCache) derive(u *userView, key derivedKey, update func(*derived, []
 	if !u.reaches(d.point) || !isUser(u.user) { // a device has no journal
 		*d = derived{key: key}
 	}
-	numbers, _, err := u.changedSince(d.point, 0, unlimited)
+	numbers, err := u.candidatesOf(d)
 	if err == nil {
 		err = update(d, numbers)
 	}
@@ -71,6 +71,26 @@ func (c *userCache) derive(u *userView, key derivedKey, update func(*derived, []
 		*d = derived{key: key}
 	}
 	return d, err
+}
+
+// candidatesOf returns the timelines that an update must see. The first update of a narrow prefix goes by the timelines
+// with that prefix, so it does not cost all dialogs of the user.
+func (u *userView) candidatesOf(d *derived) (numbers []uint64, err error) {
+	if left := u.journal.dialogs / 4; d.point.Index == 0 && d.key.prefix != "" && left > 0 {
+		prefix := appendHeadKey(nil, tidemark.TimelineID(d.key.prefix))
+		err = u.view.scan(prefix, prefix, func(key, record []byte) (bool, error) {
+			h, _, err := decodeSummarized(key, record)
+			if left--; !h.Deleted {
+				numbers = append(numbers, h.Number)
+			}
+			return left > 0, err
+		})
+		if err != nil || left > 0 {
+			return numbers, err
+		}
+	}
+	numbers, _, err = u.changedSince(d.point, 0, unlimited)
+	return numbers, err
 }
 
 func (c *userCache) find(key derivedKey) *derived {

@@ -78,7 +78,12 @@ type sourceFeatures struct {
 	ended map[inboxIn][]Former
 }
 
-type selectionFeatures struct{ tags tagReader }
+type selectionFeatures struct {
+	tags tagReader
+	// tagged has the series of the tags that the page asks for, or else classes has what the index knows of each entry.
+	tagged  []*seriesWalk
+	classes *seriesWalk
+}
 
 type pullFeatures struct {
 	// catching has the positions with a query.CatchUp, by their place in served. leftOut and counted are their steps.
@@ -377,18 +382,12 @@ func (p *pulling) onCatchUp(i, part int) error { return p.catchUp(i, part) }
 // onSelect prepares a page that selects entries.
 func (s *selection) onSelect(page *query.Page) error {
 	s.tags = s.view.tagReader(&page.Head, page.Floor, s.options.User)
+	s.walkTags()
 	return s.tags.withThreads(&page.Head, s.options.User)
 }
 
-// onChooseByTags takes the place of chooseOthers for a page that asks for tags.
-func (s *selection) onChooseByTags(
-	from tidemark.SeqID, count int,
-) (seqs []tidemark.SeqID, next tidemark.SeqID, err error) {
-	return s.chooseTagged(from, count)
-}
-
-// onSift leaves out further candidates of an interval, without reading them.
-func (s *selection) onSift(part interval, kept []bool) error { return s.siftByClass(part, kept) }
+// onPass is selection.pass for the indexes of features.
+func (s *selection) onPass(seq tidemark.SeqID) tidemark.SeqID { return s.passByClass(seq) }
 
 // featuresKeepExpired reports whether a page of messages has one although it has expired.
 func (s *selection) featuresKeepExpired(seq tidemark.SeqID) bool { return s.hasReplies(seq) }

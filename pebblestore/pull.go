@@ -14,6 +14,9 @@ import (
 // minPullShare is the smallest part of the byte budget that justifies another lookup.
 const minPullShare = 1 << 10
 
+// manyNews is the number of timelines with news from which room for all others costs less than growing the list.
+const manyNews = 32
+
 // Pull returns the new messages of many timelines, all from one view. Lower classes are served first. Within a
 // class, timelines get equal shares of the byte budget, and what one does not need goes to the others. Pull needs
 // one or two lookups for each position, and decodes only the messages that it returns.
@@ -101,6 +104,9 @@ func (p *pulling) news() ([]query.SyncTimeline, error) {
 		}
 		if diverged != nil || pulled.After > head.Last || max(head.First, pulled.Cursor.Floor) > head.Last {
 			pulled.Class = withoutMessages
+		}
+		if len(news) == manyNews {
+			news = slices.Grow(news, len(q.Positions)-i)
 		}
 		news = append(news, pulled)
 	}
@@ -196,6 +202,7 @@ const never = math.MaxInt
 // equal part of the remaining budget.
 func (p *pulling) share(class []query.SyncTimeline) error {
 	first := len(p.served)
+	p.served = slices.Grow(p.served, len(class))
 	part := max(p.left/len(class), minPullShare)
 	for i := range class {
 		head := p.pull.ReplyBytes(class[i].Head.Timeline)
@@ -323,6 +330,9 @@ func (p *pulling) read(i, part int) (err error) {
 		if !p.fits(t, cost, part) {
 			p.refused[i] = cost
 			break
+		}
+		if t.Messages == nil {
+			t.Messages = make([]tidemark.Message, 0, min(h.Last-seq+1, 4))
 		}
 		t.Messages = append(t.Messages, m)
 		part, p.left, p.messages = part-cost, p.left-cost, p.messages+1

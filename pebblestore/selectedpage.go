@@ -7,10 +7,10 @@ import (
 	"tidemark/internal/query"
 )
 
-// These bound the time of a read. A page ends early when the indexes have left out maxLeftOut entries, or when it has
+// These bound the time of a read. A page ends early when it has made maxWork steps in the indexes, or when it has
 // read maxDroppedBytes of records in vain, each of which counts droppedRecordBytes more than its size.
 const (
-	maxLeftOut         = 50_000
+	maxWork            = 50_000
 	maxDroppedBytes    = 8 << 20
 	droppedRecordBytes = 1 << 10
 )
@@ -19,6 +19,9 @@ const (
 type pager struct {
 	selection
 	page *query.Page
+	// records walks the entries that are near each other. previous is the one that was read last.
+	records  seriesWalk
+	previous tidemark.SeqID
 	// size is that of the page so far, and dropped that of the records which were read in vain.
 	size, dropped int
 }
@@ -32,8 +35,11 @@ func (v *view) readSelected(
 			return err
 		}
 	}
-	p := pager{page: page}
-	if p.selection, err = v.newSelection(page, within, direction, r); err != nil {
+	p := &pager{page: page}
+	p.course, p.Range = course{view: v, within: within, direction: direction}, *r
+	p.records = seriesWalk{course: &p.course, key: appendMessageKey(nil, page.Head.Number, 0)}
+	defer p.close()
+	if err := p.begin(page); err != nil {
 		return err
 	}
 	if err := p.fill(start); err != nil {
@@ -85,26 +91,45 @@ func (v *view) readPlainHistory(page *query.Page, last, lowest tidemark.SeqID, r
 }
 
 // fill sets the page's Next if it stops before the end of the interval.
-func (p *pager) fill(next tidemark.SeqID) error {
-	for p.within.has(next) {
-		if p.leftOut >= maxLeftOut {
-			p.page.Next = next
-			return nil
+func (p *pager) fill(seq tidemark.SeqID) (err error) {
+	for p.within.has(seq) && p.work < maxWork {
+		next := p.pass(seq)
+		if p.err != nil {
+			return p.err
 		}
-		seqs, after, err := p.choose(next)
-		if err != nil {
-			return err
-		}
-		p.view.ahead = min(len(seqs), p.Limit-len(p.page.Messages))
-		for _, seq := range seqs {
-			if full, err := p.add(seq); full || err != nil {
-				p.page.Next = seq
-				return err
+		if next == seq {
+			var full bool
+			if full, err = p.add(seq); full || err != nil {
+				break
 			}
+			next = p.after(seq, 1)
+			p.passed = 0
 		}
-		next = after
+		seq = next
 	}
-	return nil
+	if p.within.has(seq) {
+		p.page.Next = seq
+	}
+	return err
+}
+
+// message reads an entry. A few steps from the one before cost less than a lookup.
+func (p *pager) message(seq tidemark.SeqID) (tidemark.Message, error) {
+	v, h := p.view, &p.page.Head
+	v.ahead = min(p.Limit-len(p.page.Messages), max(len(p.page.Messages), 64))
+	near := p.previous != 0 && max(seq, p.previous)-min(seq, p.previous) <= seekSteps
+	work := p.work
+	defer func() { p.previous, p.work = seq, work }() // the limit and maxDroppedBytes bound these steps
+	if near && !v.isOpen(h.Number, seq) && p.records.reach(seq) == seq {
+		if record := p.records.value(); p.err == nil {
+			v.key = appendMessageKey(v.key[:0], h.Number, seq)
+			return v.decode(h.Timeline, v.key, firstOf(record))
+		}
+	}
+	if p.err != nil {
+		return tidemark.Message{}, p.err
+	}
+	return v.message(h.Timeline, h.Number, seq)
 }
 
 // add adds an entry with what belongs beside it, drops it, or reports that the page ends before it.
@@ -113,7 +138,7 @@ func (p *pager) add(seq tidemark.SeqID) (full bool, err error) {
 	if len(page.Messages) == p.Limit || p.dropped >= maxDroppedBytes {
 		return true, nil
 	}
-	m, err := v.message(page.Head.Timeline, page.Head.Number, seq)
+	m, err := p.message(seq)
 	if refused := isRefusedAsWithheld(err); (err == nil || refused) && !p.wants(&m, refused) {
 		p.dropped += droppedRecordBytes + m.Size()
 		return false, nil

@@ -1,8 +1,6 @@
 package pebblestore
 
 import (
-	"slices"
-
 	"tidemark"
 	"tidemark/internal/query"
 )
@@ -12,31 +10,26 @@ type interval struct{ first, last tidemark.SeqID }
 
 func (i interval) has(seq tidemark.SeqID) bool { return seq >= i.first && seq <= i.last }
 
-// maxRound bounds the entries that a selection considers at once.
-const maxRound = 4096
-
-// selection decides which entries a page has. The indexes choose first, so that most other entries are neither read
-// nor fetched. The record has the last word, because no index knows the sender of a silent entry or the tags of a
-// reference.
+// selection decides which entries a page has. Each index in turn names the next entry that it does not exclude, until
+// all agree, so most other entries are neither visited nor fetched. The record has the last word, because no index
+// knows the sender of a silent entry or the tags of a reference.
 type selection struct {
-	view *view
+	course
 	query.Range
-	options   tidemark.TagOptions
-	entries   counter
-	within    interval
-	direction query.Direction
-	// round is how many entries the next choice considers. It doubles, so a dense page wastes little, and a sparse one
-	// needs few seeks.
-	round int
-	// leftOut counts the entries that the indexes have excluded.
-	leftOut int
+	options tidemark.TagOptions
+	entries counter
+	// sent has the series in which the entries of the Sender may be. It is nil if they may be anywhere.
+	sent []*seriesWalk
+	// revisions has the revision entries, if they are to be left out.
+	revisions *seriesWalk
+	// passed counts the turns since the last candidate or leap.
+	passed int
 	selectionFeatures
 }
 
-func (v *view) newSelection(
-	page *query.Page, within interval, direction query.Direction, r *query.Range,
-) (s selection, err error) {
-	s = selection{view: v, Range: *r, within: within, direction: direction, round: r.Limit + 1}
+// begin prepares a selection that has its course and its range.
+func (s *selection) begin(page *query.Page) (err error) {
+	v, r := s.view, &s.Range
 	if r.Tags != nil {
 		s.options = *r.Tags
 	}
@@ -48,15 +41,46 @@ func (v *view) newSelection(
 		// Where a page ends would tell a subscriber which reactions are that sender's.
 		subscriber, err := v.subscriberIn(page.Head.Timeline, page.Head.Number)
 		if err != nil {
-			return s, err
+			return err
 		}
 		s.options.WithoutReactions = s.options.WithoutReactions || (subscriber != "" && !subscriber.Owns(r.Sender))
 	}
 	if s.entries, err = v.counter(&page.Head); err != nil {
-		return s, err
+		return err
 	}
-	err = s.onSelect(page)
-	return s, err
+	if user := tidemark.UserOf(r.Sender); user != "" {
+		s.sent = []*seriesWalk{}
+		s.addSent(user)
+		s.addSent(silentUser)
+	}
+	switch {
+	case s.entries.onlyMessages():
+	case s.sent != nil && !r.MessagesOnly:
+		s.sent = append(s.sent, s.walkKeyed(revisions))
+	case s.sent == nil && r.MessagesOnly:
+		s.revisions = s.walkKeyed(revisions)
+	}
+	return s.onSelect(page)
+}
+
+func (s *selection) walkKeyed(user string) *seriesWalk {
+	return &seriesWalk{course: &s.course, key: appendSenderKey(nil, s.entries.number, user, 0), decode: stretchOfSent}
+}
+
+// addSent adds the places that have entries of a user: keys, written spans, and the span in the head.
+func (s *selection) addSent(user string) {
+	summary, name := &s.entries.summary, keyOfUser(user)
+	if last, known := summary.lastSent(name); known && last == 0 {
+		return
+	}
+	if !summary.isLean(s.within.first) {
+		s.sent = append(s.sent, s.walkKeyed(user))
+	}
+	if summary.isLean(s.within.last) {
+		key := appendSpanKey(nil, s.entries.number, name, 0)
+		s.sent = append(s.sent, &seriesWalk{course: &s.course, key: key, decode: stretchOfSpan},
+			&seriesWalk{course: &s.course, at: summary.sender(name).stretch()})
+	}
 }
 
 // hasGaps reports whether the selection may leave entries out.
@@ -66,66 +90,44 @@ func (s *selection) needsClasses() bool {
 	return s.options.WithoutReactions || s.options.WithoutReplies || s.options.WithoutExpired || s.Sender != ""
 }
 
-// following returns the SeqID after another one in the direction of the read.
-func (s *selection) following(seq tidemark.SeqID) tidemark.SeqID {
-	if s.direction == query.Backward {
-		return seq - 1
-	}
-	return seq + 1
-}
-
-// choose returns the candidates from a SeqID on, in the direction of the read, and where the next choice starts. That
-// is outside of the interval if there is none.
-func (s *selection) choose(from tidemark.SeqID) (seqs []tidemark.SeqID, next tidemark.SeqID, err error) {
-	round := min(s.round, maxRound)
-	s.round = 2 * round
-	if len(s.options.Tags) > 0 {
-		return s.onChooseByTags(from, round)
-	}
-	return s.chooseOthers(from, tidemark.SeqID(round))
-}
-
-// chooseOthers returns those of the next count entries that no index excludes.
-func (s *selection) chooseOthers(from, count tidemark.SeqID) (seqs []tidemark.SeqID, next tidemark.SeqID, err error) {
-	part := interval{from, min(from+count-1, s.within.last)}
-	if s.direction == query.Backward {
-		part = interval{max(from+1-min(from, count), s.within.first), from}
-	}
-	kept, err := s.sift(part)
-	if err != nil {
-		return nil, 0, err
-	}
-	for next = from; part.has(next) && s.leftOut < maxLeftOut; next = s.following(next) {
-		if kept[next-part.first] {
-			seqs = append(seqs, next)
-		} else {
-			s.leftOut++
+// pass returns seq if no index excludes that entry. Otherwise it returns a further one, and all before it are excluded.
+func (s *selection) pass(seq tidemark.SeqID) tidemark.SeqID {
+	if s.sent != nil {
+		if first, _ := s.nearest(s.sent, seq); first != seq {
+			return first
 		}
 	}
-	return seqs, next, nil
+	if s.revisions != nil && s.revisions.reach(seq) == seq {
+		return s.leap(seq, s.lastRevision)
+	}
+	return s.onPass(seq)
 }
 
-// sift says for each entry of an interval whether it is a candidate.
-func (s *selection) sift(part interval) ([]bool, error) {
-	user := tidemark.UserOf(s.Sender)
-	kept := slices.Repeat([]bool{user == ""}, int(part.last-part.first)+1)
-	var err error
-	set := func(name string, keep bool) {
-		if err == nil {
-			err = s.entries.eachSent(name, part, func(seq tidemark.SeqID) { kept[seq-part.first] = keep })
+// leap returns the entry after a run of excluded ones that begins at seq. find returns some entry of that run, as far
+// as it cheaply can. Most runs are short, so leap only calls it after several turns, and less often after each failure.
+func (s *selection) leap(seq tidemark.SeqID, find func(tidemark.SeqID) tidemark.SeqID) tidemark.SeqID {
+	const longestPause = 256
+	s.passed++
+	if n := s.passed; n >= seekSteps && (n&(n-1) == 0 || n%longestPause == 0) {
+		if last := find(seq); last != seq {
+			seq, s.passed = last, 0
 		}
 	}
-	if user != "" {
-		set(user, true)
-		set(silentUser, true)
-	}
-	if (user != "" || s.MessagesOnly) && !s.entries.onlyMessages() {
-		set(revisions, !s.MessagesOnly)
-	}
-	if err != nil || !s.needsClasses() {
-		return kept, err
-	}
-	return kept, s.onSift(part, kept)
+	return s.after(seq, 1)
+}
+
+// lastRevision searches the end of a run of revision entries. Within one, SeqIDs and ordinals rise alike.
+func (s *selection) lastRevision(seq tidemark.SeqID) tidemark.SeqID {
+	v, others := s.view, uint64(s.revisions.at.last)-s.revisions.at.ordinal
+	return s.gallop(seq, func(to tidemark.SeqID) (inRun bool) {
+		v.key = appendSenderKey(v.key[:0], s.entries.number, revisions, to)
+		s.fail(v.scanSeries(v.key, func(key, value []byte) (bool, error) {
+			at, err := stretchOfSent(key, value)
+			inRun = at.has(to) && uint64(at.last)-at.ordinal == others
+			return false, err
+		}))
+		return inRun
+	})
 }
 
 // wants judges a candidate by its record. refused says that its content has expired, and that the caller accepts no

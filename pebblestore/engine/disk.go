@@ -102,8 +102,9 @@ type diskIterator struct {
 	iter *pebble.Iterator
 	open []tableIterator
 	err  error
-	// reads counts the seeks.
+	// reads counts the seeks, and steps the other moves.
 	reads *atomic.Uint64
+	steps uint64
 }
 
 // use makes iter that of a table, for a seek, and reports whether it could.
@@ -154,8 +155,8 @@ func (d *diskIterator) last(r Range) {
 	}
 }
 
-func (d *diskIterator) next()                   { d.iter.Next() }
-func (d *diskIterator) prev()                   { d.iter.Prev() }
+func (d *diskIterator) next()                   { d.steps++; d.iter.Next() }
+func (d *diskIterator) prev()                   { d.steps++; d.iter.Prev() }
 func (d *diskIterator) valid() bool             { return d.iter != nil && d.iter.Valid() }
 func (d *diskIterator) key() []byte             { return d.iter.Key() }
 func (d *diskIterator) record() ([]byte, place) { return nil, 0 }

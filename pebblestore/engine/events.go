@@ -43,8 +43,8 @@ type events struct {
 	batchReads atomic.Uint64
 	// batchLookups is Metrics.BatchLookups.
 	batchLookups atomic.Uint64
-	// diskReads counts the seeks in the tables on the disk.
-	diskReads atomic.Uint64
+	// diskReads counts the seeks in the tables on the disk, and diskSteps the steps.
+	diskReads, diskSteps atomic.Uint64
 	// compactionsFail says that the last two compactions failed.
 	compactionsFail atomic.Bool
 	// pausedUntil is when Pebble has certainly repeated a failed compaction; nil if the last one did not

@@ -57,7 +57,13 @@ func (v *View) Iterator() *Iterator {
 func (it *Iterator) Clone() *Iterator { return it.view.Iterator() }
 
 // Close releases the iterator.
-func (it *Iterator) Close() { it.disk.close() }
+func (it *Iterator) Close() {
+	if it.disk.steps > 0 {
+		it.view.generation.events.diskSteps.Add(it.disk.steps)
+		it.disk.steps = 0
+	}
+	it.disk.close()
+}
 
 // Err returns the error that ended the last call early, if any.
 func (it *Iterator) Err() error { return wrapError(it.disk.error()) }

@@ -21,6 +21,8 @@ type Metrics struct {
 	FilterMisses int64
 	// TableSeeks counts the lookups and seeks that neither a memtable nor a filter or a cached row has spared.
 	TableSeeks uint64
+	// TableSteps counts the moves to a neighbouring key in the tables, by iterators that are closed.
+	TableSteps uint64
 	// BatchLookups counts what finished batches have asked of filters, memtables and tables.
 	BatchLookups uint64
 
@@ -91,7 +93,7 @@ func (db *DB) Metrics() Metrics {
 	}
 	m.WriteSlowed = time.Duration(db.events.pace.slowedNanos.Load())
 	m.UnfilteredLookups = db.events.unfiltered.Load()
-	m.TableSeeks = db.events.diskReads.Load()
+	m.TableSeeks, m.TableSteps = db.events.diskReads.Load(), db.events.diskSteps.Load()
 	m.BatchLookups = db.events.batchLookups.Load()
 	db.purger.report(&m)
 	g, err := db.acquire()
