@@ -32,6 +32,8 @@ const (
 type calls struct {
 	admitted, underWay *overload.Pool
 	congestion         *overload.Congestion
+	// memory may be nil.
+	memory *overload.Budget
 }
 
 func newCalls() calls {
@@ -56,6 +58,9 @@ func classOf(method string) overload.Class {
 
 // do runs a call for a holder when it has its turn, or refuses it.
 func (c calls) do(ctx context.Context, holder, method string, call func(context.Context) error) error {
+	if c.memory != nil && c.memory.Full() && requests.ClassOf(method) > overload.Write {
+		return errNoMemory
+	}
 	if !hasTurn(ctx) {
 		caller, err := c.enter(ctx, overload.Client{Class: classOf(method), Principal: holder})
 		if err != nil {

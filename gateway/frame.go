@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"sync"
+	"sync/atomic"
 
 	"github.com/gobwas/ws"
 	"google.golang.org/protobuf/proto"
@@ -28,6 +29,8 @@ type frame struct {
 	gap *gap
 	// size is about the memory that the frame holds.
 	size int
+	// claimed says that a session is charged for the frame.
+	claimed atomic.Bool
 
 	encodings [encodings]struct {
 		once sync.Once

@@ -151,6 +151,7 @@ func (s *session) askAll(requests []request) {
 			s.close(s.gateway.goodbyeOf(err))
 			return
 		}
+		s.settleRequests(r.size)
 	}
 }
 

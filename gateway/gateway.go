@@ -50,6 +50,9 @@ type Options struct {
 	// MaxConnections bounds the connections of a Listener, and MaxPerAddress those from one network of the size /24
 	// or /48. 0 is no bound for the second: behind a proxy, all devices have one address.
 	MaxConnections, MaxPerAddress int
+	// Memory is the budget in bytes for requests and for what waits for devices, or 0 for 512 MiB. If slow devices hold
+	// most of it, those with the most are disconnected.
+	Memory int64
 	// MaxDevices bounds the sessions of one user, at all gateways. Beyond it the oldest one is closed.
 	MaxDevices int
 	// SessionRate is how many sessions may begin in a second. Others wait, or are told when to come again.
@@ -152,6 +155,7 @@ type Gateway struct {
 	begins      *rate.Limiter
 	began       time.Time
 	connections *overload.Pool
+	memory      *overload.Budget
 	attachment  *attachment
 	screens     screens
 	reactions   *reactions
@@ -206,12 +210,14 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 		checks:      make(chan struct{}, maxChecks),
 		connections: overload.NewPool(int64(o.MaxConnections), overload.Caps{Network: int64(o.MaxPerAddress)}),
 	}
+	g.memory = overload.NewBudget(cmp.Or(o.Memory, overload.DefaultBudget), overload.Shares{})
 	g.writers = crew.New(runtime.GOMAXPROCS(0))
 	g.attachment = newAttachment(g)
 	g.audiences = &audiences{gateway: g, byTimeline: map[string]*audience{}}
 	if g.cluster, err = connect(o); err != nil {
 		return nil, err
 	}
+	g.cluster.calls.memory = g.memory
 	g.ctx, g.stop = context.WithCancelCause(context.Background())
 	g.reactions = &reactions{ctx: g.ctx, cluster: g.cluster.own, tallies: map[tidemark.TimelineID]*tally{}}
 	defer func() {
@@ -257,6 +263,7 @@ func (g *Gateway) openDoor() (err error) {
 	g.door, err = web.New(web.Options{
 		API: httpCalls{g.cluster}, Authenticate: g.authenticate, Origins: o.Origins, LocalOnly: o.LocalOnly,
 		Retries: retryafter.New(o.SessionRate, retryHorizon), Events: g.serveEvents, Logger: o.Logger,
+		Budget: func() *overload.Budget { return g.memory },
 		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
 			"GET " + connectPath: g.serveSocket, "POST /v1/push": g.servePush,
 			"POST " + streamPath: streams.serveStream, "POST " + framesPath: streams.serveFrames,
@@ -338,6 +345,9 @@ func (g *Gateway) allSessions() []*session {
 
 // admit counts a new session, or returns why it may not begin now. release must follow a success.
 func (g *Gateway) admit(s *session, r *http.Request) error {
+	if err := web.PortFull(r); err != nil {
+		return err
+	}
 	turn := g.awaitTurn(r)
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -357,6 +367,7 @@ func (g *Gateway) admit(s *session, r *http.Request) error {
 
 // release forgets a session whose goodbye was written.
 func (g *Gateway) release(s *session) {
+	s.account.Close()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if _, admitted := g.sessions[s]; !admitted {

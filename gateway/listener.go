@@ -33,7 +33,8 @@ const (
 )
 
 // Listener returns a listener that keeps to the gateway's bounds on connections, and paces their beginning. Put TLS
-// on top of it, so that handshakes are paced too. A connection beyond a bound is closed at once. A gateway has one.
+// on top of it, so that handshakes are paced too. A connection beyond a bound is told so, and closed.
+// A gateway has one.
 func (g *Gateway) Listener(l net.Listener) net.Listener {
 	bounded := overload.Listener(l, g.connections, func(why error) {
 		limit := refusedConnections

@@ -7,6 +7,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/gateway/internal/crew"
+	"tidemark/internal/overload"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/internal/testbed/must"
 )
@@ -40,7 +41,7 @@ func testFeedsMergeOnlyAtTheSameSeqID(t *testing.T) {
 	send := func(f *feed, seq tidemark.SeqID) {
 		s.dispatch(&client.TailEvent{Subscription: f.upstream, Messages: []client.Message{{SeqID: seq}}})
 	}
-	g := &Gateway{}
+	g := &Gateway{memory: overload.NewBudget(overload.DefaultBudget, overload.Shares{})}
 	g.writers = crew.New(1)
 	follow := func(after tidemark.SeqID) (*subscription, *feed) {
 		sub := &subscription{session: g.newSession(&notebook{}, ""), timeline: "a", shard: s}

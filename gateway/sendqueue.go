@@ -28,6 +28,8 @@ type sendQueue struct {
 	// rest of what is being written.
 	frames          []*frame
 	backlog, unsent int
+	// own is the size of the frames that the queue has claimed, and inWrite the memory of the write in flight.
+	own, inWrite int
 	// due says that a frame must leave now, and takes the others along. corked holds all of them back.
 	due, corked bool
 	// behind are the subscriptions with a head to tell. waiting are those that are new or paused, in their order.
@@ -63,6 +65,7 @@ func (q *sendQueue) add(f *frame) {
 	} else {
 		q.frames = append(q.frames, f)
 	}
+	q.claim(f)
 	q.unsent += f.size
 }
 
@@ -91,6 +94,7 @@ func (q *sendQueue) admit(sub *subscription, live bool, last tidemark.SeqID) boo
 
 // addNews queues a frame that was admitted.
 func (q *sendQueue) addNews(sub *subscription, f *frame, live bool) {
+	q.claim(f)
 	if sub.progress.queued(f); live {
 		q.frames = append(q.frames, f)
 		q.unsent += f.size
@@ -172,12 +176,12 @@ func (q *sendQueue) stop() {
 }
 
 // written gives back the room of what take has returned.
-func (q *sendQueue) written(size int) { q.unsent -= size }
+func (q *sendQueue) written(size int) { q.unsent, q.inWrite = q.unsent-size, 0 }
 
 // take returns all that is to be written, its size for written, and how many heads stand for messages in there.
 func (q *sendQueue) take() (frames []*frame, size, heads int) {
 	if len(q.frames) == 0 {
-		q.unsent = 0 // frames may have been removed
+		q.unsent, q.own = 0, 0 // frames may have been removed
 	}
 	if !q.due && len(q.behind)+len(q.presence) == 0 {
 		return nil, 0, 0
@@ -201,6 +205,7 @@ func (q *sendQueue) take() (frames []*frame, size, heads int) {
 		q.add(f)
 	}
 	frames = q.frames
+	q.inWrite, q.own = q.own, 0
 	q.frames, q.behind, q.presence, q.backlog = nil, nil, nil, 0
 	return frames, q.unsent, heads
 }

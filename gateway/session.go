@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"tidemark/internal/overload"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -30,6 +31,7 @@ type session struct {
 	gateway  *Gateway
 	link     link
 	protocol protocol
+	account  *overload.Account
 	// These are set once, before the session is one of a user or has a subscription. began is since Gateway.began.
 	id           uint64
 	began        time.Duration
@@ -66,6 +68,8 @@ type session struct {
 	notices       notices
 	retries       retries
 	supplies      supplies
+	// charged is what settle has charged to the account.
+	charged int
 	// writing, working and checking say that the role is taken.
 	writing, working, checking bool
 	// closed never turns false again. goodbye is set with it.
@@ -74,7 +78,9 @@ type session struct {
 }
 
 func (g *Gateway) newSession(l link, token string) *session {
-	return &session{gateway: g, link: l, credentials: credentials{token: token}}
+	s := &session{gateway: g, link: l, credentials: credentials{token: token}}
+	s.openAccount()
+	return s
 }
 
 // close ends the session after what is queued, or within goodbyeTime. Only the first call counts. The caller must

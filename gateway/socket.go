@@ -18,6 +18,7 @@ import (
 
 	"tidemark"
 	"tidemark/gateway/internal/salvage"
+	"tidemark/internal/overload"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -158,7 +159,9 @@ func (c *socket) read(s *session, first bool) {
 	text, message, err := c.readMessage(s)
 	if err == nil {
 		err = c.take(s, text, message, first)
+		s.settleRequests(len(message))
 	}
+	s.account.Set(overload.Unread, 0)
 	if err == nil {
 		c.listen(s, false)
 		return
@@ -302,7 +305,11 @@ func (c *socket) readMore(message []byte, n int) (_ []byte, err error) {
 	const firstStep = 512
 	for end := len(message) + n; len(message) < end && err == nil; {
 		from := len(message)
-		message = append(message, make([]byte, min(end-from, max(from, firstStep)))...)
+		step := min(end-from, max(from, firstStep))
+		if from+step > chargeStep && !c.session.account.Take(overload.Unread, int64(step)) {
+			return nil, violation{closeTryLater, errNoMemory}
+		}
+		message = append(message, make([]byte, step)...)
 		_, err = io.ReadFull(c, message[from:])
 	}
 	return message, err

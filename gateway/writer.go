@@ -75,6 +75,7 @@ func (s *session) enqueueWithin(patience time.Duration, f *frame) {
 // flush has all that is queued leave. The caller holds mu.
 func (s *session) flush() {
 	s.out.due = true
+	s.settle()
 	s.startWriter()
 }
 
@@ -208,6 +209,7 @@ func (s *session) takeTurn(written int) (next turn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.out.written(written)
+	s.settle()
 	if s.out.corked && !s.closed {
 		s.writing = false
 		return next
@@ -224,6 +226,10 @@ func (s *session) takeTurn(written int) (next turn) {
 	if next.frames, next.size, heads = s.out.take(); heads > 0 {
 		s.gateway.metrics.heads.Add(float64(heads))
 	}
+	if _, isSocket := s.link.(*socket); !isSocket || len(next.frames) > 1 {
+		s.out.inWrite += next.size // the link joins the frames in memory of its own
+	}
+	s.settle()
 	if len(s.out.frames)+len(s.echoes) == 0 {
 		s.alarm.stop()
 	}

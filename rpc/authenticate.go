@@ -14,7 +14,6 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/tap"
 
 	"tidemark/internal/auth/authn"
@@ -33,23 +32,21 @@ const (
 // authenticating returns the options by which the server knows its connections and, if it must, its callers.
 // They must come before all other interceptors.
 func (s *Server) authenticating() []grpc.ServerOption {
-	if s.options.Auth == nil {
-		return []grpc.ServerOption{grpc.Creds(connections{})}
+	options := []grpc.ServerOption{
+		grpc.Creds(connections{authenticates: s.options.Auth != nil, budget: s.service.Memory()}),
+		grpc.ReadBufferSize(0), // meteredConn has the buffer
+		grpc.InTapHandle(s.begin),
+		grpc.ChainStreamInterceptor(s.meterStream),
 	}
-	return []grpc.ServerOption{
-		grpc.Creds(connections{authenticates: true}),
-		grpc.InTapHandle(s.authenticate),
-		grpc.ChainStreamInterceptor(authenticateStream),
+	if s.options.Auth != nil {
+		options = append(options, grpc.ChainStreamInterceptor(authenticateStream))
 	}
+	return options
 }
 
-// authenticate runs when the headers of a call have come. It must not wait: the connection is not read meanwhile.
-//
-// A refusal goes into the context. If it were the result, gRPC (v1.85) would never stop the timer of the call's
-// deadline, and a stranger could fill the memory with timers.
-func (s *Server) authenticate(ctx context.Context, info *tap.Info) (context.Context, error) {
-	from, _ := peer.FromContext(ctx)
-	connection := from.AuthInfo.(connectionInfo)
+// authenticate is the part of begin that finds the caller. It returns ctx with that or its refusal, or with an
+// identifyKey.
+func (s *Server) authenticate(ctx context.Context, connection connectionInfo, info *tap.Info) context.Context {
 	// A header that is given twice becomes one that is not valid.
 	proof := authn.Proof{
 		Authorization: strings.Join(info.Header[authorizationKey], ","),
@@ -57,12 +54,12 @@ func (s *Server) authenticate(ctx context.Context, info *tap.Info) (context.Cont
 	}
 	isHealth := strings.HasPrefix(info.FullMethodName, healthPrefix)
 	if isHealth && proof == (authn.Proof{}) && connection.Certificate == nil {
-		return s.strangers.admit(ctx), nil
+		return s.strangers.admit(ctx)
 	}
 	method := info.FullMethodName
 	if isHealth || !s.options.Auth.MustVerify(connection.Connection, proof) ||
 		connection.unverified.Load() >= maxUnverified {
-		return s.identify(ctx, connection.Connection, proof, method), nil
+		return s.identify(ctx, connection.Connection, proof, method)
 	}
 	connection.unverified.Add(1)
 	leave := sync.OnceFunc(func() { connection.unverified.Add(-1) })
@@ -71,7 +68,7 @@ func (s *Server) authenticate(ctx context.Context, info *tap.Info) (context.Cont
 		defer leave()
 		stop()
 		return s.identify(ctx, connection.Connection, proof, method)
-	}), nil
+	})
 }
 
 // maxUnverified bounds the calls of a connection whose token waits for verification, and so the memory of their
@@ -108,11 +105,7 @@ func (s *Server) identify(
 	case strings.HasPrefix(fullMethod, healthPrefix):
 		return s.strangers.admit(ctx)
 	}
-	told := toStatus(err)
-	if method := s.metrics.methods[fullMethod]; method != nil {
-		s.metrics.calls.WithLabelValues(method.name, told.Code().String()).Inc()
-	}
-	return context.WithValue(ctx, refusalKey{}, told.Err())
+	return context.WithValue(ctx, refusalKey{}, s.refuse(fullMethod, err))
 }
 
 var healthPrefix = "/" + grpc_health_v1.Health_ServiceDesc.ServiceName + "/"
@@ -127,13 +120,14 @@ func refusalOf(ctx context.Context) error {
 
 // guarded registers services whose unary calls are refused before their request is read. An interceptor would
 // come too late for that. Streams read nothing before Server.callStream.
-type guarded struct{ *grpc.Server }
+type guarded struct{ server *Server }
 
 // RegisterService implements grpc.ServiceRegistrar.
 func (g guarded) RegisterService(service *grpc.ServiceDesc, implementation any) {
 	own := *service
 	own.Methods = slices.Clone(service.Methods)
 	for i, method := range service.Methods {
+		fullMethod := "/" + service.ServiceName + "/" + method.MethodName
 		own.Methods[i].Handler = func(
 			server any, ctx context.Context, decode func(any) error, interceptor grpc.UnaryServerInterceptor,
 		) (any, error) {
@@ -141,10 +135,12 @@ func (g guarded) RegisterService(service *grpc.ServiceDesc, implementation any) 
 			if err := refusalOf(ctx); err != nil {
 				return nil, err
 			}
-			return method.Handler(server, ctx, decode, interceptor)
+			return g.server.meterUnary(ctx, fullMethod, decode, func(decode func(any) error) (any, error) {
+				return method.Handler(server, ctx, decode, interceptor)
+			})
 		}
 	}
-	g.Server.RegisterService(&own, implementation)
+	g.server.grpc.RegisterService(&own, implementation)
 }
 
 // onBehalfOf returns ctx for a call to the leader that is judged as one of the holder of a credential.
@@ -153,13 +149,17 @@ func onBehalfOf(ctx context.Context, c *authn.Credential) context.Context {
 }
 
 // connections tell gRPC what the listeners know of each connection. The listeners do the TLS.
-type connections struct{ authenticates bool }
+type connections struct {
+	authenticates bool
+	budget        *overload.Budget
+}
 
 // connectionInfo is the credentials.AuthInfo of a connection.
 type connectionInfo struct {
 	*authn.Connection
 	// client is nil for the connection of a member.
 	client *clientConn
+	meter  *meteredConn
 	// unverified counts the calls that have an identifyKey and have not used it.
 	unverified *atomic.Int32
 }
@@ -172,6 +172,7 @@ type ofMember interface{ Peer() string }
 // ServerHandshake implements credentials.TransportCredentials.
 func (known connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentials.AuthInfo, err error) {
 	c := &authn.Connection{From: conn.RemoteAddr().String(), Claim: overload.ClaimOf(conn)}
+	meter := newMeteredConn(conn, known.budget)
 	switch special := conn.(type) {
 	case *pki.Conn:
 		if known.authenticates {
@@ -179,10 +180,10 @@ func (known connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentia
 		}
 	case ofMember:
 		c.OfMember = true
-		return conn, connectionInfo{c, nil, new(atomic.Int32)}, nil
+		return meter, connectionInfo{c, nil, meter, new(atomic.Int32)}, nil
 	}
-	client := &clientConn{Conn: conn, opened: time.Now()}
-	return client, connectionInfo{c, client, new(atomic.Int32)}, err
+	client := &clientConn{Conn: meter, opened: time.Now()}
+	return client, connectionInfo{c, client, meter, new(atomic.Int32)}, err
 }
 
 // ClientHandshake implements credentials.TransportCredentials, as do the methods below.

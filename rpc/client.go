@@ -23,6 +23,11 @@ func ofClient(ctx context.Context, method string) context.Context {
 	} else if from, ok := peer.FromContext(ctx); ok && !isForwarded(ctx) {
 		c.Network = overload.NetworkOfAddr(from.Addr)
 	}
+	if c.Class > overload.Write { // the replies of writes are small, and never wait for room
+		if account := accountOf(ctx); account != nil {
+			ctx = overload.WithAccount(ctx, account)
+		}
+	}
 	return service.WithClient(ctx, c)
 }
 

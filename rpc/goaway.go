@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"encoding/binary"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -10,12 +11,21 @@ import (
 // The frames of HTTP/2 (RFC 9113, section 4.1). A header has the length of the payload in three bytes, then the type,
 // the flags and the stream.
 const (
-	frameHeaderBytes                 = 9
-	headersFrame, continuationFrame  = 0x1, 0x9
-	goAwayType                       = 0x7
-	endHeadersFlag                   = 0x4
-	frameTypeOffset, frameFlagOffset = 3, 4
+	frameHeaderBytes, frameStreamOffset = 9, 5
+
+	dataFrame, headersFrame, resetFrame, goAwayType, continuationFrame = 0x0, 0x1, 0x3, 0x7, 0x9
+	endStreamFlag, endHeadersFlag, paddedFlag                          = 0x1, 0x4, 0x8
 )
+
+type frameHeader [frameHeaderBytes]byte
+
+func (h *frameHeader) length() int      { return int(h[0])<<16 | int(h[1])<<8 | int(h[2]) }
+func (h *frameHeader) kind() byte       { return h[3] }
+func (h *frameHeader) flags() byte      { return h[4] }
+func (h *frameHeader) endsStream() bool { return h.flags()&endStreamFlag != 0 }
+func (h *frameHeader) stream() uint32 {
+	return binary.BigEndian.Uint32(h[frameStreamOffset:]) &^ (1 << 31)
+}
 
 // goAwayFrame has the highest stream id and no error. It forbids new calls on a connection, and lets all calls in
 // flight finish (RFC 9113, section 6.8). The client closes the connection after them.
@@ -53,7 +63,7 @@ func (c *clientConn) sendGoAway() error {
 	if !c.asked.Load() || c.frames.goneAway || !c.frames.isBetween() {
 		return nil
 	}
-	c.frames.advance(goAwayFrame)
+	c.frames.follow(goAwayFrame, nil)
 	_, err := c.Conn.Write(goAwayFrame)
 	return err
 }
@@ -67,7 +77,7 @@ func (c *clientConn) Write(p []byte) (int, error) {
 		return 0, err
 	}
 	n, err := c.Conn.Write(p)
-	c.frames.advance(p[:n])
+	c.frames.follow(p[:n], nil)
 	if err == nil {
 		err = c.sendGoAway()
 	}
@@ -77,7 +87,7 @@ func (c *clientConn) Write(p []byte) (int, error) {
 // framePosition follows a stream of frames.
 type framePosition struct {
 	// header has the first bytes of the next header, and have says how many.
-	header [frameHeaderBytes]byte
+	header frameHeader
 	have   int
 	// payload is how many bytes of the present frame are still to come.
 	payload int
@@ -90,21 +100,32 @@ type framePosition struct {
 // isBetween reports whether a frame of any type may come next.
 func (f *framePosition) isBetween() bool { return f.have == 0 && f.payload == 0 && !f.continues }
 
-// advance moves past the next bytes of the stream.
-func (f *framePosition) advance(p []byte) {
-	for {
+// frameWatcher receives the header of each frame, and the payload of frames of data in parts.
+type frameWatcher interface {
+	sawHeader(*frameHeader)
+	sawData(stream uint32, data []byte)
+}
+
+// follow moves past the next bytes of the stream. The watcher may be nil.
+func (f *framePosition) follow(p []byte, watcher frameWatcher) {
+	for h := &f.header; ; {
 		skipped := min(f.payload, len(p))
+		if watcher != nil && skipped > 0 && h.kind() == dataFrame {
+			watcher.sawData(h.stream(), p[:skipped])
+		}
 		f.payload -= skipped
-		copied := copy(f.header[f.have:], p[skipped:])
+		copied := copy(h[f.have:], p[skipped:])
 		f.have += copied
 		p = p[skipped+copied:]
 		if f.have < frameHeaderBytes {
 			return
 		}
-		h := &f.header
-		hasHeaders := h[frameTypeOffset] == headersFrame || h[frameTypeOffset] == continuationFrame
-		f.continues = hasHeaders && h[frameFlagOffset]&endHeadersFlag == 0
-		f.goneAway = f.goneAway || h[frameTypeOffset] == goAwayType
-		f.have, f.payload = 0, int(h[0])<<16|int(h[1])<<8|int(h[2])
+		hasHeaders := h.kind() == headersFrame || h.kind() == continuationFrame
+		f.continues = hasHeaders && h.flags()&endHeadersFlag == 0
+		f.goneAway = f.goneAway || h.kind() == goAwayType
+		f.have, f.payload = 0, h.length()
+		if watcher != nil {
+			watcher.sawHeader(h)
+		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
+	"tidemark/internal/overload"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -115,7 +116,7 @@ func (c *inProcess) Invoke(ctx context.Context, method string, request, reply an
 	if err != nil {
 		return err
 	}
-	return c.decodeReply(encoded, reply)
+	return c.decodeReply(ctx, encoded, reply)
 }
 
 var appendInfo = &grpc.UnaryServerInfo{FullMethod: tidemarkv1.TimelineService_Append_FullMethodName}
@@ -161,8 +162,13 @@ func encodeRequest(request any) (mem.BufferSlice, error) {
 	return mem.BufferSlice{mem.SliceBuffer(encoded)}, nil
 }
 
-func (c *inProcess) decodeReply(encoded mem.BufferSlice, reply any) error {
+// replyCopies is about how often a reply exists while another door decodes it, and encodes it again as JSON.
+const replyCopies = 4
+
+// decodeReply charges the reply to the account of ctx, whose door releases it as it writes.
+func (c *inProcess) decodeReply(ctx context.Context, encoded mem.BufferSlice, reply any) error {
 	defer encoded.Free()
+	overload.AccountOf(ctx).Set(overload.Working, replyCopies*int64(encoded.Len()))
 	return c.codec.pooledCodec.Unmarshal(encoded, reply)
 }
 
@@ -231,7 +237,7 @@ func (c clientEnd) SendMsg(request any) error {
 func (c clientEnd) RecvMsg(reply any) error {
 	select {
 	case encoded := <-c.replies:
-		return c.decodeReply(encoded, reply)
+		return c.decodeReply(c.ctx, encoded, reply)
 	case <-c.ended:
 		if c.err != nil {
 			return c.err
@@ -252,6 +258,9 @@ func (s serverEnd) SendMsg(reply any) error {
 	if err != nil {
 		return err
 	}
+	account, charge := overload.AccountOf(s.ctx), memoryOf(encoded)
+	account.Add(overload.Streamed, charge)
+	defer account.Add(overload.Streamed, -charge)
 	select {
 	case s.replies <- encoded:
 		return nil

@@ -91,6 +91,7 @@ func (s *Server) callStream(
 	stream = clientStream{stream, ctx}
 	call := service.Call{
 		IfHistoryOf: bound, Operating: isOperating(info.FullMethod), AnyLevel: isAboutCluster(info.FullMethod),
+		Shared: method.name == "Share",
 	}
 	ended, err := s.service.BeginStream(stream.Context(), call)
 	if err != nil {

@@ -44,6 +44,7 @@ func testReadLevels(t *testing.T) {
 		{"session from nothing", at(nil), []uint64{0}, 2},
 		{"local", locally(nil), nil, 2},
 		{"local bounded", locally(proto.Uint64(2)), nil, 2},
+		{"local beyond its bound, on a leader", locally(proto.Uint64(1)), []uint64{7}, 0},
 		{"local bounded for ever", locally(proto.Uint64(1 << 63)), nil, 2},
 	} {
 		node.waited = nil
@@ -103,12 +104,12 @@ func testReadsThatCannotBeServed(t *testing.T) {
 	read := func(level *pb.Consistency) error {
 		return call(testContext(t), d, &pb.ReadRequest{Timeline: "t", Consistency: level})
 	}
-	wantReason(t, read(locally(proto.Uint64(9))), codes.Unavailable, "STALE")
-	wantReason(t, read(locally(proto.Uint64(0))), codes.Unavailable, "STALE")
 	node.waitApplied = func(ctx context.Context, _ uint64) error {
 		<-ctx.Done()
 		return errors.Join(tidemark.ErrNotCaughtUp, ctx.Err())
 	}
+	wantReason(t, read(locally(proto.Uint64(9))), codes.Unavailable, "STALE")
+	wantReason(t, read(locally(proto.Uint64(0))), codes.Unavailable, "STALE")
 	wantReason(t, read(at(tidemark.Position{Index: 13}.Token())), codes.Unavailable, "NOT_CAUGHT_UP")
 	// The answer comes before the deadline has passed.
 	soon, cancel := context.WithTimeout(t.Context(), 5*time.Second)
@@ -271,7 +272,7 @@ func testReadThatFailsAfterItsAcknowledgementIsUnknown(t *testing.T) {
 // A page takes its room until it has been encoded.
 func TestPagesTakeRoomUntilReleased(t *testing.T) { bubble.Run(t, testPagesTakeRoomUntilReleased) }
 func testPagesTakeRoomUntilReleased(t *testing.T) {
-	d := open(t, newNetwork(), leadingNode(), func(o *Options) { o.Limits.MaxPageBytes = 1 })
+	d := open(t, newNetwork(), leadingNode(), func(o *Options) { o.Limits.MaxBytes = 1 })
 	read := func(timeout time.Duration) (service.Page, error) {
 		ctx, cancel := context.WithTimeout(testContext(t), timeout)
 		defer cancel()
@@ -302,7 +303,7 @@ func testPanicsReleasePages(t *testing.T) {
 		}
 		return query.Page{Head: fakeHead, Applied: 20}, nil
 	}}
-	d := open(t, newNetwork(), leadingNode(), func(o *Options) { o.Store, o.Limits.MaxPageBytes = store, 1 })
+	d := open(t, newNetwork(), leadingNode(), func(o *Options) { o.Store, o.Limits.MaxBytes = store, 1 })
 	if _, err := d.timelines.Read(testContext(t), &pb.ReadRequest{Timeline: "t"}); status.Code(err) != codes.Internal {
 		t.Errorf("the panic is answered with %v", err)
 	}

@@ -137,21 +137,22 @@ func New(o Options) (*Server, error) {
 		s.options.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.Registerer != nil {
-		if err := register(o.Registerer, append(s.metrics.collectors(), inFlight(s.service)...)); err != nil {
+		all := slices.Concat(s.metrics.collectors(), inFlight(s.service), memoryMetrics(s.service.Memory()))
+		if err := register(o.Registerer, all); err != nil {
 			s.service.Stop()
 			return nil, err
 		}
 	}
 	s.grpc = grpc.NewServer(slices.Concat(s.authenticating(), s.tracing(), s.serverOptions(), o.ServerOptions)...)
-	tidemarkv1.RegisterTimelineServiceServer(guarded{s.grpc}, s)
-	tidemarkv1.RegisterClusterServiceServer(guarded{s.grpc}, s)
-	tidemarkv1.RegisterAccessServiceServer(guarded{s.grpc}, s)
-	tidemarkv1.RegisterSessionServiceServer(guarded{s.grpc}, s)
-	tidemarkv1.RegisterArchiveServiceServer(guarded{s.grpc}, s)
+	tidemarkv1.RegisterTimelineServiceServer(guarded{s}, s)
+	tidemarkv1.RegisterClusterServiceServer(guarded{s}, s)
+	tidemarkv1.RegisterAccessServiceServer(guarded{s}, s)
+	tidemarkv1.RegisterSessionServiceServer(guarded{s}, s)
+	tidemarkv1.RegisterArchiveServiceServer(guarded{s}, s)
 	if len(o.ServerOptions) == 0 { // their interceptors would not see the calls on such a stream
 		multiplexpb.RegisterMultiplexServiceServer(s.grpc, multiplexServer{server: s})
 	}
-	grpc_health_v1.RegisterHealthServer(s.grpc, s.health)
+	grpc_health_v1.RegisterHealthServer(guarded{s}, s.health)
 	reflection.Register(s.grpc)
 	s.setHealth(o.Node.Ready())
 	go s.watchHealth()

@@ -2,9 +2,11 @@ package overload
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -12,16 +14,21 @@ import (
 	"tidemark/internal/socket"
 )
 
-// Listener returns a listener whose connections each take 1 of a pool. A connection that gets nothing is closed at
-// once, so that its client tries elsewhere, and refused is told why.
+// maxTurnedAway bounds the connections of a Listener that are open only to be told of the limit.
+const maxTurnedAway = 64
+
+// Listener returns a listener whose connections each take 1 of a pool. If one gets nothing, refused is called with the
+// reason. The connection is still returned, so that its server can name the limit (see RefusalAt), and is closed after
+// refusalTime. Beyond maxTurnedAway of those, it is closed at once.
 func Listener(l net.Listener, connections *Pool, refused func(error)) net.Listener {
-	return &listener{l, connections, refused}
+	return &listener{Listener: l, connections: connections, refused: refused}
 }
 
 type listener struct {
 	net.Listener
 	connections *Pool
 	refused     func(error)
+	turnedAway  atomic.Int32
 }
 
 func (l *listener) Accept() (net.Conn, error) {
@@ -36,8 +43,51 @@ func (l *listener) Accept() (net.Conn, error) {
 			return c, nil
 		}
 		l.refused(err)
+		if l.turnedAway.Load() < maxTurnedAway {
+			return l.turnAway(c, err), nil
+		}
 		accepted.Close()
 	}
+}
+
+func (l *listener) turnAway(c *conn, why error) net.Conn {
+	full := fmt.Errorf("too many connections are open: the limit of this port is %d", l.connections.Size())
+	if why == ErrNetworkShare {
+		full = fmt.Errorf("too many connections are open from this network: its limit is %d", l.connections.networks.most)
+	}
+	c.closed = true // it holds nothing of the pool
+	l.turnedAway.Add(1)
+	leave := sync.OnceFunc(func() { l.turnedAway.Add(-1) })
+	away := &turnedAway{conn: c, local: fullAddr{c.LocalAddr(), full}, leave: leave}
+	time.AfterFunc(refusalTime, func() { away.Close() })
+	return away
+}
+
+// turnedAway is a connection beyond the limit. Its local address has the reason, because that passes through TLS, gRPC
+// and net/http to each handler.
+type turnedAway struct {
+	*conn
+	local fullAddr
+	leave func()
+}
+
+type fullAddr struct {
+	net.Addr
+	why error
+}
+
+func (c *turnedAway) LocalAddr() net.Addr { return c.local }
+
+func (c *turnedAway) Close() error {
+	c.leave()
+	return c.conn.Close()
+}
+
+// RefusalAt returns an error that names the limit, if local is the address of a connection that a Listener has no room
+// for. Otherwise it returns nil.
+func RefusalAt(local net.Addr) error {
+	full, _ := local.(fullAddr)
+	return full.why
 }
 
 // Paced returns a listener that accepts up to a number of connections in a second, and a tenth of them at once. The

@@ -21,8 +21,10 @@ type admission struct {
 	meter  Meter
 	// asked counts all unary calls and all items of streams.
 	asked atomic.Uint64
-	// held is the bytes of all heldAppends.
-	held atomic.Int64
+	// memory has the pools of bytes and pages.
+	memory *overload.Budget
+	// held has the bytes of all heldAppends.
+	held *overload.Account
 
 	calls, streams, bytes         limited
 	proposals, readIndexes, pages limited
@@ -38,6 +40,7 @@ type limited struct {
 const (
 	limitCalls         = "calls"
 	limitBytes         = "bytes"
+	limitMemory        = "memory"
 	limitStreams       = "streams"
 	limitProposals     = "proposals"
 	limitReadIndexes   = "linearizable reads"
@@ -49,21 +52,22 @@ const (
 // LimitNames are all that Meter.Refused is called with.
 var LimitNames = []string{
 	limitCalls, limitBytes, limitStreams, limitProposals, limitReadIndexes, limitPages, limitDeliveries,
-	limitSubscriptions, limitTimed,
+	limitSubscriptions, limitTimed, limitMemory,
 }
 
 func newAdmission(l Limits, meter Meter) *admission {
 	// A queue needs no shares: it serves principals in turn.
 	queue := func(name string, size int64) limited { return limited{overload.NewPool(size, overload.Caps{}), name} }
 	shared := func(name string, size int64) limited { return limited{overload.NewPool(size, l.Shares.Of(size)), name} }
+	memory := overload.NewBudget(4*l.MaxBytes, l.Shares)
 	return &admission{
-		limits: l, meter: meter,
+		limits: l, meter: meter, memory: memory, held: memory.Open(func() {}),
 		calls:       shared(limitCalls, int64(l.MaxCalls)),
 		streams:     shared(limitStreams, int64(l.MaxStreams)),
-		bytes:       shared(limitBytes, l.MaxBytes),
+		bytes:       limited{memory.Requests, limitBytes},
 		proposals:   queue(limitProposals, int64(l.MaxProposals)),
 		readIndexes: queue(limitReadIndexes, int64(l.MaxReadIndexes)),
-		pages:       queue(limitPages, l.MaxPageBytes),
+		pages:       limited{memory.Pages, limitPages},
 	}
 }
 
@@ -172,14 +176,56 @@ func (a *admission) enterProposer(ctx context.Context, n int64) error {
 	return nil
 }
 
-// waitPage waits for room to read a page of at most size bytes, and returns what releases it.
-func (a *admission) waitPage(ctx context.Context, size int64) (release func(), err error) {
-	return func() { a.pages.release(ctx, size) }, a.queue(ctx, a.pages, size)
+func (a *admission) refuseMemory() error {
+	return a.refuse(limitMemory, a.memory.Size(), overload.ErrConnectionShare)
 }
 
-// waitStreamPage is waitPage for a stream, which is never dropped.
+// reserve waits until the connection of a unary call has room for a reply of size bytes.
+func (a *admission) reserve(ctx context.Context, account *overload.Account, size int64) error {
+	patience := a.limits.StreamPatience
+	if ctx.Value(keepKey{}) != nil {
+		patience = 0
+	}
+	err := account.Reserve(ctx, size, patience)
+	if err == overload.ErrConnectionShare {
+		return a.refuseMemory()
+	}
+	return err
+}
+
+// waitPage waits for room to read and to send a page of at most size bytes, and returns what releases it. The door
+// charges the encoded page.
+func (a *admission) waitPage(ctx context.Context, size int64) (release func(), err error) {
+	account := overload.AccountOf(ctx)
+	if err := a.reserve(ctx, account, size); err != nil {
+		return nil, err
+	}
+	if err := a.queue(ctx, a.pages, size); err != nil {
+		account.Unreserve(size)
+		return nil, err
+	}
+	return a.keepPage(ctx, account, size)
+}
+
+// waitStreamPage is waitPage for a stream, which is never dropped, and waits only for its own responses.
 func (a *admission) waitStreamPage(ctx context.Context, size int64) (release func(), err error) {
-	return func() { a.pages.release(ctx, size) }, a.pages.Await(ctx, clientOf(ctx), size)
+	if err := a.pages.Await(ctx, clientOf(ctx), size); err != nil {
+		return nil, err
+	}
+	return a.keepPage(ctx, nil, size)
+}
+
+// keepPage waits while the budget is full, which it may have become since the page began to wait.
+func (a *admission) keepPage(ctx context.Context, reserved *overload.Account, size int64) (release func(), err error) {
+	release = func() {
+		a.pages.release(ctx, size)
+		reserved.Unreserve(size)
+	}
+	if err := a.memory.AwaitRoom(ctx); err != nil {
+		release()
+		return nil, err
+	}
+	return release, nil
 }
 
 // countRefusal counts an error of the proposer if that refuses heavy work, and returns the error.

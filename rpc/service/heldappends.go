@@ -9,6 +9,7 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/failstop/pause"
+	"tidemark/internal/overload"
 )
 
 const (
@@ -16,8 +17,8 @@ const (
 	// A stream ends when it has taken only held appends for heldAlone, or has held one for heldLongest. Both are less
 	// than an SDK waits before it takes the node for stalled.
 	heldAlone, heldLongest = 2 * time.Second, 10 * time.Second
-	// These bound the held appends of a stream and of a node. Each counts for heldOverhead more than its command.
-	heldStreamBytes, heldNodeBytes, heldOverhead = 1 << 20, 64 << 20, 512
+	// heldStreamBytes bounds the held appends of a stream. Each counts for heldOverhead more than its command.
+	heldStreamBytes, heldOverhead = 1 << 20, 512
 )
 
 // heldAppends are the appends of a stream that wait for overdue timers, and the later ones of their timelines. A
@@ -53,7 +54,7 @@ func (h *heldAppends) has(id tidemark.TimelineID) bool { return h.lanes[id] != n
 func (h *heldAppends) add(received *StreamedAppend) bool {
 	command, d := received.command(), &received.Append.Draft
 	size := int64(len(command)) + heldOverhead
-	if h.bytes+size > heldStreamBytes || h.stream.service.admission.held.Load()+size > heldNodeBytes {
+	if h.bytes+size > heldStreamBytes || !h.stream.service.admission.held.Take(overload.Working, size) {
 		return false
 	}
 	if len(h.lanes) == 0 {
@@ -71,18 +72,18 @@ func (h *heldAppends) add(received *StreamedAppend) bool {
 	}
 	lane.appends = append(lane.appends, heldAppend{received.Tag, bytes.Clone(command)})
 	lane.bytes += size
-	h.count(size)
+	h.bytes += size
 	return true
 }
 
-func (h *heldAppends) count(bytes int64) {
-	h.bytes += bytes
-	h.stream.service.admission.held.Add(bytes)
+func (h *heldAppends) release(bytes int64) {
+	h.bytes -= bytes
+	h.stream.service.admission.held.Add(overload.Working, -bytes)
 }
 
 // drop forgets all appends, at the end of the stream.
 func (h *heldAppends) drop() {
-	h.count(-h.bytes)
+	h.release(h.bytes)
 	h.lanes = nil
 }
 
@@ -111,7 +112,7 @@ func (h *heldAppends) look(lastPassed *time.Time) (waiting bool) {
 			continue
 		}
 		delete(h.lanes, id)
-		h.count(-lane.bytes)
+		h.release(lane.bytes)
 		if !h.propose(lane) {
 			a.ended = true
 			return false

@@ -16,10 +16,8 @@ type Limits struct {
 	MaxCalls, MaxStreams int
 	// MaxBytes bounds the bytes of requests in flight, all calls and streams together. A unary
 	// call beyond it fails with tidemark.ErrOverloaded; a stream waits for room, up to
-	// StreamPatience.
+	// StreamPatience. The overload.Budget of all memory of calls is four times as large.
 	MaxBytes int64
-	// MaxPageBytes bounds the pages that are read at the same time. A read waits for room.
-	MaxPageBytes int64
 	// MaxProposals bounds the commands of unary calls that are proposed and have no outcome yet, and MaxReadIndexes
 	// the reads that wait for a read index. Others wait for their turn.
 	MaxProposals, MaxReadIndexes int
@@ -30,8 +28,8 @@ type Limits struct {
 	// the bound the stream is not read further.
 	StreamItems int
 	StreamBytes int64
-	// StreamPatience is how long a stream waits for room in MaxBytes before it ends with
-	// tidemark.ErrOverloaded.
+	// StreamPatience is how long a stream waits for room in MaxBytes, and a read for the earlier replies of its
+	// connection, before it ends with tidemark.ErrOverloaded.
 	StreamPatience time.Duration
 
 	// MaxTailSubscriptions bounds the subscriptions of all Tails together; one more is refused
@@ -63,10 +61,7 @@ func DefaultLimits() Limits {
 		MaxCalls: 8192,
 		// A frontend process needs one; each may hold StreamBytes.
 		MaxStreams: 1024,
-		// A request exists up to three times: as received, as a command, in a log entry.
-		MaxBytes: 128 << 20,
-		// 32 pages of the largest size.
-		MaxPageBytes: 128 << 20,
+		MaxBytes:   overload.DefaultBudget / 4,
 		// More would add delay and no throughput: entries and rounds are large by then.
 		MaxProposals: 1024, MaxReadIndexes: 1024,
 
@@ -97,7 +92,6 @@ func (l Limits) withDefaults() Limits {
 	setDefault(&l.MaxCalls, d.MaxCalls)
 	setDefault(&l.MaxStreams, d.MaxStreams)
 	setDefault(&l.MaxBytes, d.MaxBytes)
-	setDefault(&l.MaxPageBytes, d.MaxPageBytes)
 	setDefault(&l.MaxProposals, d.MaxProposals)
 	setDefault(&l.MaxReadIndexes, d.MaxReadIndexes)
 	setDefault(&l.StreamItems, d.StreamItems)

@@ -14,6 +14,7 @@ import (
 	"tidemark/internal/archive"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/lookout"
+	"tidemark/internal/overload"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service/internal/tail"
@@ -230,6 +231,8 @@ type Call struct {
 	Operating bool
 	// AnyLevel has the call answered below fsm.BaseLevel too. Such calls form and repair the cluster.
 	AnyLevel bool
+	// Shared says that a stream only carries unary calls, which are admitted one by one.
+	Shared bool
 	// IfHistoryOf, if it is not zero, binds the call to the history of a position: a SeqId that
 	// the caller has from there may be that of another message in another history.
 	IfHistoryOf tidemark.Position
@@ -251,7 +254,11 @@ func (s *Service) Begin(ctx context.Context, c Call) (_ context.Context, end fun
 		cancel()
 		s.admission.leaveCall(ctx, c.Bytes)
 	}
-	if err := s.awaitState(ctx, c); err != nil {
+	if err = s.awaitState(ctx, c); err == nil && clientOf(ctx).Class > overload.Write {
+		// A read with acknowledgements can no longer be refused when it comes to its page.
+		err = s.admission.reserve(ctx, overload.AccountOf(ctx), 0)
+	}
+	if err != nil {
 		end(err)
 		return nil, nil, err
 	}
@@ -297,6 +304,9 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 	if err := s.drainage.turnAway(c); err != nil {
 		return nil, err
 	}
+	if c.Shared {
+		return func(error) {}, nil
+	}
 	if err := s.admission.enterStream(ctx); err != nil {
 		return nil, err
 	}
@@ -315,6 +325,12 @@ func (s *Service) BeginStream(ctx context.Context, c Call) (end func(error), err
 func (s *Service) InFlight() (calls, streams, bytes int64) {
 	return s.admission.calls.Used(), s.admission.streams.Used(), s.admission.bytes.Used()
 }
+
+// Memory returns the budget in which doors open the accounts of their connections.
+func (s *Service) Memory() *overload.Budget { return s.admission.memory }
+
+// RefuseMemory counts a message for which the account of its connection has no room, and returns its error.
+func (s *Service) RefuseMemory() error { return s.admission.refuseMemory() }
 
 // Asked counts everything that clients have asked for so far.
 func (s *Service) Asked() uint64 { return s.admission.asked.Load() }

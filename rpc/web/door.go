@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -21,6 +22,7 @@ import (
 	"tidemark"
 	"tidemark/docs"
 	"tidemark/internal/api/problem"
+	"tidemark/internal/overload"
 	"tidemark/internal/overload/retryafter"
 )
 
@@ -36,6 +38,8 @@ type Options struct {
 	// LocalOnly refuses requests that name the host by other than an IP address or localhost. Set it if only
 	// loopback protects the API: any site can make its own name resolve to 127.0.0.1 (DNS rebinding).
 	LocalOnly bool
+	// Budget returns the budget for bodies and answers. If it is nil or returns nil, the door uses one of its own.
+	Budget func() *overload.Budget
 	// Retries says when refused clients should come again; may be nil.
 	Retries *retryafter.Scheduler
 	// Logger hears of pages that were refused, because a browser does not tell them why; may be nil.
@@ -53,8 +57,6 @@ type Options struct {
 const (
 	// maxBodyBytes has room for the largest batch as JSON, whose payloads are in base64.
 	maxBodyBytes = 2 * tidemark.MaxBatchBytes
-	// maxHeldBytes bounds the bodies of all requests in flight.
-	maxHeldBytes = 16 * maxBodyBytes
 	// tokenCookie signs a GET in. A browser's EventSource cannot send a header, and an address ends up in logs.
 	tokenCookie = "tidemark_token"
 	// HistoryHeader binds a call to the history of a position, as the gRPC metadata of that name does.
@@ -73,8 +75,9 @@ type Door struct {
 	options Options
 	browser *browserGuard
 	connect *connectHandler
-	// held counts the bytes of requests in flight, unsent those of answers, and streams the open event streams.
-	held, unsent, streams atomic.Int64
+	budget  *overload.Budget
+	// streams counts the open event streams.
+	streams atomic.Int64
 }
 
 // New returns a door. The error names an origin that is not valid.
@@ -83,7 +86,7 @@ func New(o Options) (*Door, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Door{options: o, browser: browser}
+	d := &Door{options: o, browser: browser, budget: overload.NewBudget(overload.DefaultBudget, overload.Shares{})}
 	d.connect = newConnectHandler(d)
 	return d, nil
 }
@@ -99,14 +102,16 @@ func Serves(r *http.Request) bool {
 func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")
-	d.browser.cors.ServeHTTP(meteredWriter{w, &d.unsent}, r, func(w http.ResponseWriter, r *http.Request) {
+	account := d.openAccount(w)
+	defer account.Close()
+	d.browser.cors.ServeHTTP(meteredWriter{w, account}, r, func(w http.ResponseWriter, r *http.Request) {
 		if binary := asBinaryGRPCWeb(r); binary != nil {
 			text := &textWriter{ResponseWriter: w}
 			defer text.finish()
 			w = text
 			r = binary
 		}
-		switch err := d.serve(w, r); {
+		switch err := d.serve(w, r, account); {
 		case err == nil:
 		case strings.HasPrefix(r.URL.Path, connectPrefix):
 			d.connect.refuse(w, r, err)
@@ -117,7 +122,10 @@ func (d *Door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // serve answers a request, or returns why not without having written anything.
-func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
+func (d *Door) serve(w http.ResponseWriter, r *http.Request, account *overload.Account) error {
+	if err := PortFull(r); err != nil && !d.beginsSession(r) { // a session says so in its own protocol
+		return err
+	}
 	if err := d.browser.check(r, d.beginsSession(r)); err != nil {
 		return err
 	}
@@ -133,8 +141,7 @@ func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	metered := &meteredReader{from: r.Body, all: &d.held}
-	defer metered.release()
+	metered := &meteredReader{from: r.Body, account: account}
 	body, err := readBody(r, metered)
 	if _, isText := w.(*textWriter); isText && err == nil {
 		body, err = decodeText(body)
@@ -143,7 +150,9 @@ func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	r = r.WithContext(ctx)
+	account.Set(overload.Unread, 0)
+	account.Set(overload.Working, copies*metered.own)
+	r = r.WithContext(overload.WithAccount(ctx, account))
 	if other := d.options.Others[r.Method+" "+r.URL.Path]; other != nil {
 		r.Body = metered
 		return other(w, r, body)
@@ -152,6 +161,15 @@ func (d *Door) serve(w http.ResponseWriter, r *http.Request) error {
 		return d.route(w, r, body)
 	}
 	return d.connect.serve(w, r, body)
+}
+
+// PortFull returns the refusal of a request whose connection is beyond the limit of its port, or nil.
+func PortFull(r *http.Request) error {
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
+	if full := overload.RefusalAt(local); full != nil {
+		return fmt.Errorf("%w: %v", tidemark.ErrOverloaded, full)
+	}
+	return nil
 }
 
 // methodOf returns GET for HEAD. The HTTP server leaves the body of such an answer out.
@@ -239,32 +257,27 @@ func readBody(r *http.Request, from io.Reader) ([]byte, error) {
 // meteredReader counts bytes when they arrive. If it went by Content-Length, a few clients that announce much and
 // send nothing would take all the room.
 type meteredReader struct {
-	from io.Reader
-	all  *atomic.Int64
-	own  int64
+	from    io.Reader
+	account *overload.Account
+	own     int64
 }
 
 func (m *meteredReader) Read(p []byte) (int, error) {
 	n, err := m.from.Read(p)
 	m.own += int64(n)
-	switch all := m.all.Add(int64(n)); {
+	switch {
 	case m.own > maxBodyBytes:
 		return n, errBodyTooLarge
-	case all > maxHeldBytes:
-		return n, fmt.Errorf("%w: %d bytes of HTTP bodies are in flight", tidemark.ErrOverloaded, maxHeldBytes)
+	case !m.account.Take(overload.Unread, copies*int64(n)):
+		return n, fmt.Errorf("%w: the body has no room in the memory for calls", tidemark.ErrOverloaded)
 	case err != nil && err != io.EOF:
 		return n, withStatus{http.StatusRequestTimeout, tidemark.Invalid("body", "did not arrive whole and in time")}
 	}
 	return n, err
 }
 
-func (m *meteredReader) release() {
-	m.all.Add(-m.own)
-	m.own = 0
-}
-
 // Close stops counting what was read. The HTTP server closes the body itself.
 func (m *meteredReader) Close() error {
-	m.release()
+	m.account.Set(overload.Working, 0)
 	return nil
 }

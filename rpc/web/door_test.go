@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"connectrpc.com/connect/v2"
@@ -20,6 +19,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/requests"
+	"tidemark/internal/overload"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
@@ -180,19 +180,18 @@ func testRequestsOfTooManyParts(t *testing.T) {
 	}
 }
 
-// Once much waits for slow clients, one more that does not read is cut off.
+// Once too much waits for slow clients, one that does not read is cut off.
 func TestUnreadAnswersAreBounded(t *testing.T) { bubble.Run(t, testUnreadAnswersAreBounded) }
 func testUnreadAnswersAreBounded(t *testing.T) {
-	var unsent atomic.Int64
-	unsent.Store(maxUnsentBytes)
+	d := &Door{budget: overload.NewBudget(64<<20, overload.Shares{})}
 	written := make(chan error, 1)
 	server := bubble.StartHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, err := meteredWriter{w, &unsent}.Write(make([]byte, 32<<20))
+		_, err := meteredWriter{w, d.openAccount(w)}.Write(make([]byte, 32<<20))
 		written <- err
 	}), nil)
 	defer (&site{Server: server, t: t}).begin("GET /", "").Body.Close()
-	if err := <-written; !errors.Is(err, os.ErrDeadlineExceeded) || unsent.Load() != maxUnsentBytes {
-		t.Errorf("got %v, and %d bytes stay counted", err, unsent.Load())
+	if err := <-written; !errors.Is(err, os.ErrDeadlineExceeded) || d.budget.Charged() != 0 {
+		t.Errorf("got %v, and %d bytes stay counted", err, d.budget.Charged())
 	}
 }
 
@@ -202,9 +201,9 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 
 func TestBodiesAreBounded(t *testing.T) {
 	t.Parallel()
-	d := &Door{}
+	d := &Door{budget: overload.NewBudget(overload.DefaultBudget, overload.Shares{})}
 	read := func(length int64, from io.Reader) (*meteredReader, int32) {
-		metered := &meteredReader{from: from, all: &d.held}
+		metered := &meteredReader{from: from, account: d.openAccount(nil)}
 		if _, err := readBody(&http.Request{Method: http.MethodPost, ContentLength: length}, metered); err != nil {
 			p, _ := d.problemOf(err)
 			return metered, p.GetStatus()
@@ -213,11 +212,12 @@ func TestBodiesAreBounded(t *testing.T) {
 	}
 	for _, length := range []int64{-1, maxBodyBytes + 1} {
 		metered, status := read(length, endless{})
-		if metered.release(); status != http.StatusRequestEntityTooLarge || d.held.Load() != 0 {
-			t.Errorf("length %d: got %d, and %d bytes stay counted", length, status, d.held.Load())
+		if metered.account.Close(); status != http.StatusRequestEntityTooLarge || d.budget.Charged() != 0 {
+			t.Errorf("length %d: got %d, and %d bytes stay counted", length, status, d.budget.Charged())
 		}
 	}
-	d.held.Store(maxHeldBytes - maxBodyBytes)
+	// A body gets a quarter of what is left of five eighths, so this leaves room for one and not for two.
+	d.openAccount(nil).Add(overload.Working, overload.DefaultBudget/8*5-11*maxBodyBytes)
 	for _, want := range []int32{http.StatusOK, http.StatusTooManyRequests} {
 		if _, status := read(maxBodyBytes, io.LimitReader(endless{}, maxBodyBytes)); status != want {
 			t.Errorf("got %d, want %d", status, want)

@@ -2,31 +2,40 @@ package web
 
 import (
 	"net/http"
-	"sync/atomic"
 	"time"
+
+	"tidemark/internal/overload"
 )
 
-const (
-	// maxUnsentBytes is how much of all answers may wait for slow clients at leisure. Beyond it, an answer of at
-	// least largeAnswerBytes has hurriedWrite to leave, or its connection is closed. Smaller ones fit into a socket.
-	maxUnsentBytes   = 64 << 20
-	largeAnswerBytes = 32 << 10
-	hurriedWrite     = time.Second
-)
+// A body or an answer exists twice: encoded and decoded.
+const copies = 2
 
-// meteredWriter keeps clients that ask for large pages and never read them from filling the memory.
+// openAccount returns the account of one request. With HTTP/1.1, that is all that its connection holds.
+func (d *Door) openAccount(w http.ResponseWriter) *overload.Account {
+	budget := d.budget
+	if d.options.Budget != nil {
+		if shared := d.options.Budget(); shared != nil {
+			budget = shared
+		}
+	}
+	return budget.Open(func() {
+		control, now := http.NewResponseController(w), time.Now()
+		_, _ = control.SetReadDeadline(now), control.SetWriteDeadline(now) // they fail only if the client is gone
+	})
+}
+
+// meteredWriter charges an answer while it waits for the client. What was charged for making the answer is released
+// as that is written, which may take many small writes.
 type meteredWriter struct {
 	http.ResponseWriter
-	unsent *atomic.Int64
+	account *overload.Account
 }
 
 func (w meteredWriter) Write(p []byte) (int, error) {
-	defer w.unsent.Add(-int64(len(p)))
-	if w.unsent.Add(int64(len(p))) > maxUnsentBytes && len(p) >= largeAnswerBytes {
-		if err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(hurriedWrite)); err != nil {
-			return 0, err
-		}
-	}
+	making, size := w.account.Set(overload.Working, 0), copies*int64(len(p))
+	w.account.Set(overload.Unsent, max(making/copies, size))
+	defer w.account.Set(overload.Working, max(0, making-copies*size))
+	defer w.account.Set(overload.Unsent, 0)
 	return w.ResponseWriter.Write(p)
 }
 

@@ -208,7 +208,8 @@ func connectionStep(text string) string {
 	case strings.Contains(text, "server preface") && strings.Contains(text, "frame too large"):
 		return "That port does not speak gRPC. " + clientPort
 	case strings.Contains(text, "server preface"), unconnected && (has(syscall.EPIPE) || has(syscall.ECONNRESET)):
-		return "The node closed the connection. " + clientPort + " If the node has certificates, connect with --ca."
+		return "The node closed the connection. " + clientPort + " If the node has certificates, connect with --ca. " +
+			"A node also closes connections that come faster than its limits allow."
 	case unconnected && has(syscall.ECONNREFUSED):
 		return nothingListens
 	case strings.HasPrefix(text, "search server ") && has(syscall.ECONNREFUSED):

@@ -74,6 +74,7 @@ func (c *GatewayConfig) check() (err error) {
 // about access in the old history survives that.
 func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) error {
 	cfg.FailOnNewHistory = true
+	cfg.Memory = int64(memoryOfMachine() / 2)
 	for {
 		err := serveHistory(ctx, cfg, logger)
 		if !errors.Is(err, gateway.ErrNewHistory) {

@@ -15,6 +15,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/auth/authn"
+	"tidemark/internal/overload"
 	"tidemark/rpc/web"
 )
 
@@ -32,6 +33,7 @@ func (s *server) withAPI(others http.Handler) (http.Handler, error) {
 	}
 	options := web.Options{
 		API: presentAPI{s}, Origins: s.cfg.HTTPOrigins, Retries: s.retries, Logger: s.logger,
+		Budget:    presentAPI{s}.budget,
 		LocalOnly: s.cfg.Security.openness() != "" && startup.IsLoopback(s.cfg.HTTPListen),
 		Others: map[string]func(http.ResponseWriter, *http.Request, []byte) error{
 			web.ChangesRoute: web.Changes(presentAPI{s}),
@@ -73,6 +75,14 @@ func (s *server) authenticateHTTP(r *http.Request, authorization string) (contex
 type presentAPI struct{ server *server }
 
 var errStarting = fmt.Errorf("%w: the node is starting", tidemark.ErrNotCaughtUp)
+
+// budget is web.Options.Budget.
+func (p presentAPI) budget() *overload.Budget {
+	if api := p.server.api.Load(); api != nil {
+		return api.Service().Memory()
+	}
+	return nil
+}
 
 // Invoke implements grpc.ClientConnInterface.
 func (p presentAPI) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {

@@ -9,6 +9,7 @@ import (
 
 	"tidemark/housekeeping"
 	"tidemark/internal/node"
+	"tidemark/internal/overload"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
 	"tidemark/rpc"
@@ -115,6 +116,7 @@ func (s *server) newAPI(p *node.Parts, o rpc.Options) (node.API, error) {
 		o.Lookout = s.openLookout(p)
 		o.Tracer = s.tracer
 		o.Limits.Shares = s.cfg.Shares
+		o.Limits.MaxBytes = int64(min(overload.DefaultBudget, memoryOfMachine()/2)) / 4
 		o.Warnings = func() []string { return slices.Concat(s.warnings(), s.node.GivenUp(), u.warnings()) }
 	}
 	api, err := rpc.New(o)

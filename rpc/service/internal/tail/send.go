@@ -33,7 +33,9 @@ func (t *tailStream) gather() (*batch, error) {
 		if err != nil {
 			return nil, err
 		}
-		size += n
+		if size += n; n > ResponseBytes/2 { // a second such message would double what a slow client holds
+			break
+		}
 	}
 	return response, nil
 }
