@@ -13,7 +13,7 @@ func TestSlowDevicesKeepWithinTheBudget(t *testing.T) {
 	bubble.Run(t, testSlowDevicesKeepWithinTheBudget)
 }
 func testSlowDevicesKeepWithinTheBudget(t *testing.T) {
-	const budget, devices = 16 << 20, 20
+	const budget, devices = 16 << 20, 30
 	w := newWorld(t, 1, rpctest.Options{})
 	s := w.gateway(func(o *Options) { o.Memory = budget })
 	w.append("a", 1, 250_000)

@@ -150,7 +150,7 @@ func New(o Options) (*Server, error) {
 	tidemarkv1.RegisterSessionServiceServer(guarded{s}, s)
 	tidemarkv1.RegisterArchiveServiceServer(guarded{s}, s)
 	if len(o.ServerOptions) == 0 { // their interceptors would not see the calls on such a stream
-		multiplexpb.RegisterMultiplexServiceServer(s.grpc, multiplexServer{server: s})
+		multiplexpb.RegisterMultiplexServiceServer(s.grpc, &multiplexServer{server: s})
 	}
 	grpc_health_v1.RegisterHealthServer(guarded{s}, s.health)
 	reflection.Register(s.grpc)
