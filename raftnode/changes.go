@@ -345,10 +345,10 @@ func (m *memberChanges) awaitJoined(ctx context.Context, member raft.Server) err
 	}
 	ctx, cancel := context.WithTimeout(ctx, m.cfg.stallTime())
 	defer cancel()
-	change := m.machine.Applied().MembershipIndex
 	for {
+		established, change := m.leadership.isEstablished(), m.members.committedIndex()
 		info, err := m.peers.askInfo(ctx, string(member.ID), string(member.Address))
-		if err == nil && info.AppliedIndex >= change {
+		if err == nil && established && info.AppliedIndex >= change {
 			return nil
 		}
 		if !pause.For(ctx, m.cfg.CommitTimeout) {

@@ -110,8 +110,8 @@ type Config struct {
 	// Rehearse says what a command would do in the applied state, at a time. The leader answers a heavy command that
 	// would change nothing without the log. It is called concurrently. If nil, all commands go to the log.
 	Rehearse func(command []byte, now time.Time) raftlog.Rehearsal
-	// Removes reports whether an entry's data takes text or access away. After a crash, Open replays the log up to
-	// the last such entry that the node has applied. If nil, Open replays nothing.
+	// Removes reports whether an entry's data takes text or access away. After a crash, Open returns only when
+	// the node has applied the last such entry again. If nil, Open waits for nothing.
 	Removes func(entry []byte) bool
 	// Levels describes the feature levels of the state machine. The zero value means that it has
 	// none.
@@ -352,9 +352,9 @@ func (c *Config) raftConfig(notify chan<- bool) *raft.Config {
 	rc.ShutdownOnRemove = false
 	// retention decides how much of the log is kept, through retainingLog.
 	rc.TrailingLogs = trailingEntries
-	// shortenLog decides when to take a snapshot.
+	// Raft takes no snapshot; see fsmAdapter.Snapshot. It waits for up to twice the interval.
 	rc.SnapshotThreshold = math.MaxUint64
-	rc.SnapshotInterval = c.SnapshotInterval
+	rc.SnapshotInterval = math.MaxInt64 / 4
 	rc.NotifyCh = notify
 	rc.Logger = raftlogger.New(c.Logger)
 	// The state machine is the snapshot, and it is complete when the node starts.

@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/overload/ratelog"
-	"tidemark/raftnode/internal/slowdisk"
+	"tidemark/raftnode/internal/slowness"
 )
 
 // environment is what all parts of a node share: its configuration and its lifetime. It leads to no other part.
@@ -17,8 +17,8 @@ type environment struct {
 	logger  *slog.Logger
 	machine StateMachine
 	metrics *Metrics
-	// appendTimes are those of this node's log, and of its followers.
-	appendTimes slowdisk.Meter
+	// delays are the times that this node adds to an answer.
+	delays slowness.Meter
 	// failures limits how often the log repeats a failure that is being retried, by what failed and
 	// for which peer.
 	failures ratelog.Lines[string]
@@ -41,7 +41,7 @@ func newEnvironment(cfg Config) *environment {
 		metrics:  cfg.Metrics,
 		raftDone: make(chan struct{}),
 	}
-	e.cfg.OpenLogs = timedAppends(cfg.OpenLogs, &e.appendTimes)
+	e.cfg.OpenLogs = timedAppends(cfg.OpenLogs, &e.delays)
 	e.ctx, e.cancel = context.WithCancelCause(context.Background())
 	return e
 }

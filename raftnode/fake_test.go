@@ -71,6 +71,7 @@ type fakeMachine struct {
 
 	// Hooks for single tests. They may be nil.
 	beforeApply    func()
+	entryTime      func() time.Duration
 	beforeInstall  func() error
 	afterInstall   func()
 	snapshotReader func(io.Reader) io.Reader
@@ -82,10 +83,13 @@ func newFakeMachine() *fakeMachine { return &fakeMachine{progress: make(chan str
 
 func (m *fakeMachine) ApplyBatch(entries []raftlog.Entry) [][]any {
 	m.mu.Lock()
-	before := m.beforeApply
+	before, entryTime := m.beforeApply, m.entryTime
 	m.mu.Unlock()
 	if before != nil {
 		before()
+	}
+	if entryTime != nil {
+		time.Sleep(time.Duration(len(entries)) * entryTime())
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -8,49 +8,12 @@ import (
 	"tidemark/internal/raftlog"
 )
 
-// maxBacklog is how many committed entries may wait in memory for the state machine before a follower stops
-// taking new ones: 64 MiB if all have the largest size. The library alone would queue 4,096.
-const maxBacklog = 128
-
-// appendGate sees the leader's requests before Raft does.
-type appendGate struct {
-	logs    Logs
-	machine StateMachine
-	members *memberView
-	// fsm is set before Raft starts, and read only once members has Raft.
-	fsm *fsmAdapter
-}
-
 // beforeAppend implements peer.TransportConfig.BeforeAppend.
-func (g *appendGate) beforeAppend(request *raft.AppendEntriesRequest, closed <-chan struct{}) {
-	if len(request.Entries) > 0 {
-		g.awaitBacklog(closed)
-	}
-	first := g.logs.FirstIndex()
+func (n *Node) beforeAppend(request *raft.AppendEntriesRequest) {
+	first := n.logs.FirstIndex()
 	inLog := first != 0 && first <= max(request.PrevLogEntry, 1)
 	if !inLog && !plantedForgetsSnapshot() {
-		skipApplied(request, g.machine.Applied())
-	}
-}
-
-// awaitBacklog waits while too many entries wait for the state machine. They are committed, so the wait ends
-// without any further request. Heartbeats arrive on another connection meanwhile.
-func (g *appendGate) awaitBacklog(closed <-chan struct{}) {
-	r := g.members.raft.Load()
-	for r != nil {
-		progress := g.fsm.progress()
-		backlog := span{g.fsm.applied.Load() + 1, r.AppliedIndex()}
-		if backlog.last < backlog.first+maxBacklog {
-			return
-		}
-		if _, found := unappliedIn(g.logs.Log(), backlog); !found {
-			return // Raft's own entries are never applied
-		}
-		select {
-		case <-progress:
-		case <-closed:
-			return
-		}
+		skipApplied(request, n.machine.Applied())
 	}
 }
 

@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"context"
 	"errors"
 	"io"
 	"slices"
@@ -29,7 +30,7 @@ func testAdapter(m *fakeMachine) *fsmAdapter {
 	cfg.Fatal = func(err error) { panic(fatalPanic{err}) }
 	keep := newRetention(time.Hour, 1<<30)
 	store := newSnapshotStore(&cfg, keep)
-	return newFSMAdapter(&cfg, store, keep)
+	return newFSMAdapter(context.Background(), &cfg, store, nil)
 }
 
 func commandLog(index, term, fence uint64, commands ...string) *raft.Log {
@@ -48,24 +49,16 @@ func TestAdapterAppliesCommandsAndConfigurations(t *testing.T) {
 	t.Parallel()
 	m := newFakeMachine()
 	f := testAdapter(m)
-	var told []raft.Configuration
-	f.onMembership = func(c raft.Configuration) { told = append(told, c) }
-	progress := f.progress()
-	answers := f.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(3, 2, 2, "a", "b"), commandLog(4, 2, 2, "c")})
-	if got := answers[1].(proposer.Result).Results; !slices.Equal(got, []any{1, 2}) {
+	answers := f.apply([]*raft.Log{configLog(1, 1, threeMembers), commandLog(3, 2, 2, "a", "b"), commandLog(4, 2, 2, "c")})
+	if got := answers[1].Results; !slices.Equal(got, []any{1, 2}) {
 		t.Errorf("results are %v", got)
 	}
 	if got := m.commands(); !slices.Equal(got, []string{"a", "b", "c"}) {
 		t.Errorf("applied %v", got)
 	}
 	a := m.Applied()
-	if a.Index != 4 || a.Term != 2 || a.MembershipIndex != 1 || len(told) != 1 || len(told[0].Servers) != 3 {
-		t.Errorf("record %+v, told of %v", a, told)
-	}
-	select {
-	case <-progress:
-	default:
-		t.Error("progress was not announced")
+	if a.Index != 4 || a.Term != 2 || a.MembershipIndex != 1 {
+		t.Errorf("record %+v", a)
 	}
 }
 
@@ -75,8 +68,8 @@ func TestAdapterVoidsFencedEntries(t *testing.T) {
 	t.Parallel()
 	m := newFakeMachine()
 	f := testAdapter(m)
-	answers := f.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 5, 4, "stale"), commandLog(3, 5, 5, "good")})
-	if !answers[1].(proposer.Result).Void || answers[2].(proposer.Result).Void {
+	answers := f.apply([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 5, 4, "stale"), commandLog(3, 5, 5, "good")})
+	if !answers[1].Void || answers[2].Void {
 		t.Errorf("answers are %v", answers)
 	}
 	if got := m.commands(); !slices.Equal(got, []string{"good"}) || m.Applied().Index != 3 {
@@ -107,30 +100,16 @@ func TestAdapterStopsAtWhatItCannotRead(t *testing.T) {
 					t.Errorf("entries beside it were applied up to %d", m.Applied().Index)
 				}
 			}()
-			f.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), l})
+			f.apply([]*raft.Log{configLog(1, 1, threeMembers), l})
 		})
 	}
 }
 
-func TestLocalSnapshotMakesDurable(t *testing.T) {
+func TestListShowsTheAppliedRecord(t *testing.T) {
 	t.Parallel()
 	m := newFakeMachine()
 	f := testAdapter(m)
-	f.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a")})
-	snapshot, err := f.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	sink, err := f.store.Create(1, 2, 1, threeMembers, 1, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(snapshot.Persist(sink), sink.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if m.DurableIndex() != 2 {
-		t.Fatalf("durable up to %d", m.DurableIndex())
-	}
+	f.apply([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a")})
 	list, err := f.store.List()
 	if err != nil || len(list) != 1 || list[0].Index != 2 || list[0].ConfigurationIndex != 1 || len(list[0].Configuration.Servers) != 3 {
 		t.Fatal(list, err)
@@ -186,7 +165,7 @@ func transferSnapshot(t *testing.T, from, to *fsmAdapter, steps int) error {
 
 func sourceAdapter() *fsmAdapter {
 	from := testAdapter(newFakeMachine())
-	from.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a"), commandLog(5, 2, 2, "b", "c")})
+	from.apply([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a"), commandLog(5, 2, 2, "b", "c")})
 	return from
 }
 
@@ -197,7 +176,7 @@ func TestInstallIsAllOrNothing(t *testing.T) {
 	for steps := range 5 {
 		m := newFakeMachine()
 		to := testAdapter(m)
-		to.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers)})
+		to.apply([]*raft.Log{configLog(1, 1, threeMembers)})
 		if err := m.Sync(); err != nil {
 			t.Fatal(err)
 		}
@@ -286,7 +265,7 @@ func TestDamagedSnapshotIsRefused(t *testing.T) {
 func TestOlderSnapshotIsRefused(t *testing.T) {
 	t.Parallel()
 	to := testAdapter(newFakeMachine())
-	to.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(7, 2, 2, "x")})
+	to.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(7, 2, 2, "x")}) // committed is enough
 	sink, err := to.store.Create(1, 5, 2, threeMembers, 1, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -307,7 +286,7 @@ func TestSnapshotThatWasPassedIsDropped(t *testing.T) {
 			if err := transferSnapshot(t, from, to, 3); err != nil { // all but Restore
 				t.Fatal(err)
 			}
-			to.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a"), last})
+			to.apply([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a"), last})
 			err := to.Restore(io.NopCloser(emptyReader{}))
 			if got := to.machine.Applied(); got.Index != 9 || got.InstalledIndex != 0 {
 				t.Fatalf("the state went back to %d", got.Index)

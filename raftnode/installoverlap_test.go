@@ -4,80 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"tidemark"
 	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 )
-
-// beginSnapshot does what Raft does before Persist: it asks the state machine for a snapshot and
-// creates a sink.
-func beginSnapshot(t *testing.T, f *fsmAdapter) (raft.FSMSnapshot, raft.SnapshotSink) {
-	t.Helper()
-	snapshot, err := f.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	a := f.machine.Applied()
-	sink, err := f.store.Create(raft.SnapshotVersionMax, a.Index, a.Term, threeMembers, a.MembershipIndex, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return snapshot, sink
-}
-
-// Raft records a local snapshot as its latest one after Persist. One that began before an install
-// must not get there after it.
-func TestOwnSnapshotThatAnInstallOvertookIsRefused(t *testing.T) {
-	t.Parallel()
-	from, to := sourceAdapter(), testAdapter(newFakeMachine())
-	to.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a")})
-	snapshot, sink := beginSnapshot(t, to)
-	if err := transferSnapshot(t, from, to, 4); err != nil {
-		t.Fatal(err)
-	}
-	if err := snapshot.Persist(sink); err == nil {
-		t.Error("a snapshot at 2 was taken after one at 5 was installed")
-	}
-	snapshot.Release()
-	snapshot, sink = beginSnapshot(t, to)
-	if err := errors.Join(snapshot.Persist(sink), sink.Close()); err != nil {
-		t.Errorf("a snapshot of the installed state is refused: %v", err)
-	}
-	snapshot.Release()
-}
-
-// From Persist to Release, Raft records the local snapshot as its latest one. An install waits for
-// that.
-func TestInstallWaitsForAnOwnSnapshotThatEnds(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		from, to := sourceAdapter(), testAdapter(newFakeMachine())
-		to.ApplyBatch([]*raft.Log{configLog(1, 1, threeMembers), commandLog(2, 1, 1, "a")})
-		snapshot, sink := beginSnapshot(t, to)
-		if err := snapshot.Persist(sink); err != nil {
-			t.Fatal(err)
-		}
-		installed := make(chan error, 1)
-		go func() { installed <- transferSnapshot(t, from, to, 4) }()
-		synctest.Wait()
-		if got := to.machine.Applied().Index; got != 2 {
-			t.Errorf("the state is at %d while a snapshot at 2 ends", got)
-		}
-		snapshot.Release()
-		if err := <-installed; err != nil || to.machine.Applied().Index != 5 {
-			t.Errorf("the state is at %d after the install: %v", to.machine.Applied().Index, err)
-		}
-	})
-}
 
 // slowLink reads byte by byte while slow returns true, as from a slow link.
 type slowLink struct {
@@ -99,15 +34,6 @@ func (n *testNode) sendSlowly(slow func(index uint64) func() bool) {
 	n.machine.mu.Lock()
 	defer n.machine.mu.Unlock()
 	n.machine.snapshotReader = func(r io.Reader) io.Reader { return &slowLink{r, slow(n.machine.state.Applied.Index)} }
-}
-
-// lastSnapshot returns the index of the snapshot that Raft considers its latest one.
-func (n *testNode) lastSnapshot() uint64 {
-	index, err := strconv.ParseUint(n.raft.Stats()["last_snapshot_index"], 10, 64)
-	if err != nil {
-		panic(err)
-	}
-	return index
 }
 
 // behind returns a cluster with a running follower that is cut off and needs a snapshot. A transfer
@@ -142,37 +68,6 @@ func behind(t *testing.T, interval time.Duration) (c *testCluster, away *testNod
 	return c, away
 }
 
-// If Raft began a snapshot of the state before an install, it does not take Raft back to before the
-// install (hashicorp/raft #248). Otherwise the node needs the next snapshot as soon as it has this
-// one.
-func TestOwnSnapshotBesideAnInstall(t *testing.T) { bubble.Run(t, testOwnSnapshotBesideAnInstall) }
-
-func testOwnSnapshotBesideAnInstall(t *testing.T) {
-	c, away := behind(t, 20*time.Millisecond)
-	installs := func() float64 { return counterValue(t, away.metrics.snapshotsInstalled) }
-	c.network.heal(away.id)
-	var snapshots sync.WaitGroup
-	snapshots.Go(func() { // one after the other, so that one is under way when the install begins
-		for installs() == 0 && t.Context().Err() == nil {
-			_ = away.raft.Snapshot().Error()
-			time.Sleep(time.Microsecond) // a refused one takes no time, which would stop the clock
-		}
-	})
-	eventually(t, "its own snapshot ends after an install", func() bool {
-		c.propose("busy")
-		return away.snapshots.overtaken.Load() > 0 || installs() > 1
-	})
-	snapshots.Wait()
-	installed := away.machine.Applied().InstalledIndex
-	if last := away.lastSnapshot(); last < installed {
-		t.Errorf("installed a snapshot at %d; Raft's last one is at %d", installed, last)
-	}
-	c.agree()
-	if n := installs(); n != 1 {
-		t.Errorf("it took %v snapshots to catch up", n)
-	}
-}
-
 // A node that installs a snapshot applies nothing, for minutes on a slow disk. It is not ready meanwhile.
 func TestNotReadyDuringAnInstall(t *testing.T) { bubble.Run(t, testNotReadyDuringAnInstall) }
 
@@ -190,7 +85,6 @@ func testNotReadyDuringAnInstall(t *testing.T) {
 	eventually(t, "it is ready after the install", func() bool { return away.Ready() == nil })
 }
 
-// If an install overtakes an operator's snapshot, the snapshot is taken of the installed state.
 func TestOperatorsSnapshotBesideAnInstall(t *testing.T) {
 	bubble.Run(t, testOperatorsSnapshotBesideAnInstall)
 }
@@ -198,14 +92,17 @@ func TestOperatorsSnapshotBesideAnInstall(t *testing.T) {
 func testOperatorsSnapshotBesideAnInstall(t *testing.T) {
 	c, away := behind(t, time.Hour)
 	c.network.heal(away.id)
-	eventually(t, "an install overtakes an operator's snapshot", func() bool {
+	eventually(t, "a snapshot is installed", func() bool {
 		index, _, err := away.TakeSnapshot(testContext(t))
 		if durable := away.machine.DurableIndex(); err != nil || durable < index {
 			t.Fatalf("an operator's snapshot says that %d is durable, and %d is: %v", index, durable, err)
 		}
-		return away.snapshots.overtaken.Load() > 0
+		return counterValue(t, away.metrics.snapshotsInstalled) > 0
 	})
 	c.agree()
+	if n := counterValue(t, away.metrics.snapshotsInstalled); n != 1 {
+		t.Errorf("it took %v snapshots to catch up", n)
+	}
 }
 
 // A leader keeps the entries that the receiver of a snapshot asks for next, although it takes newer

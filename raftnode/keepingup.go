@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/diskbudget"
 	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/internal/reads"
 	"tidemark/raftnode/peer"
@@ -29,7 +31,10 @@ type pace struct {
 	commits   *commitWatch
 	arrival   *arrival
 	admission *admission
+	fsm       *fsmAdapter
 
+	// backlogLimit is the size of the backlog from which this node wants no more log.
+	backlogLimit atomic.Uint64
 	// keepsUp is the last verdict.
 	keepsUp atomic.Bool
 }
@@ -62,7 +67,7 @@ func (p *pace) judge() string {
 	}
 	staleness := p.reads.Staleness()
 	if staleness == reads.Never {
-		return "it has not caught up since it started"
+		return "it has not caught up since it started" + p.backlogText()
 	}
 	if p.raft.State() == raft.Leader && p.machine.Applied().Term == p.raft.CurrentTerm() {
 		return ""
@@ -74,14 +79,45 @@ func (p *pace) judge() string {
 	if staleness-p.reads.Resolution() <= limit+p.commits.leaderStaleness() {
 		return ""
 	}
-	return fmt.Sprintf("its data is %s old", staleness.Round(time.Second))
+	return fmt.Sprintf("its data is %s old%s", staleness.Round(time.Second), p.backlogText())
+}
+
+// backlogText continues a reason.
+func (p *pace) backlogText() string {
+	backlog := p.fsm.backlog()
+	switch {
+	case backlog == 0:
+		return ""
+	case backlog < p.backlogLimit.Load():
+		return fmt.Sprintf(", and it has %s of log to apply", diskbudget.MiB(backlog))
+	}
+	return fmt.Sprintf(", and it has %s of log to apply, and takes more only if the majority needs it",
+		diskbudget.MiB(backlog))
 }
 
 // run renews the verdict, which depends on the one before, also while nobody asks for it.
 func (p *pace) run() {
-	for pause.For(p.ctx, p.cfg.checkInterval()) {
+	// waiting has the end of the backlog at each check, from the first one that is not applied.
+	var waiting []logMark
+	for wait := time.Duration(0); pause.For(p.ctx, wait); wait = p.cfg.checkInterval() {
+		applied := p.fsm.applied.Load()
+		waiting = slices.DeleteFunc(waiting, func(m logMark) bool { return m.index <= applied })
+		waiting = append(waiting, logMark{index: p.fsm.due.Load(), at: time.Now()})
+		p.backlogLimit.Store(p.affordableBacklog(time.Since(waiting[0].at)))
 		p.admission.review(p.reason() == "")
 	}
+}
+
+// A backlog may always hold the largest request. A snapshot is usually quicker than applying the largest backlog.
+const leastBacklog, mostBacklog = 16 << 20, 4 << 30
+
+// affordableBacklog returns how large a backlog of an age may be. It gets half of the disk's room. Removed text can
+// only be erased once its removal is applied, so a backlog that has used up a part of that deadline gets nothing.
+func (p *pace) affordableBacklog(age time.Duration) (bytes uint64) {
+	if p.cfg.EraseAfter > 0 && age > max(p.cfg.EraseAfter/eraseChecks, p.cfg.StandstillWarning) {
+		return 1
+	}
+	return min(max(p.cfg.Budget.Room(diskbudget.VoterLog), leastBacklog), mostBacklog)
 }
 
 // whyBehindNow says why another member does not keep up, for a caller that cannot wait until a member that has just

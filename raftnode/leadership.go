@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"sync"
@@ -28,9 +29,10 @@ type leadership struct {
 	members     *memberView
 	peers       *surveyor
 	replication *replication
+	fsm         *fsmAdapter
 	// hasResigned reports whether this node has asked for another leader in a term.
 	hasResigned func(term uint64) bool
-	// slow starts a transfer while this node's disk stays slow.
+	// slow starts a transfer while this node stays slow.
 	slow *slowLeader
 
 	// notify carries Raft's leadership changes. It must stay unbuffered: see follow.
@@ -39,6 +41,8 @@ type leadership struct {
 	transferring sync.Mutex
 	// handedOver is the last term in which this node told another one to start an election.
 	handedOver atomic.Uint64
+	// first is the index of the last command that was committed to begin an epoch.
+	first atomic.Uint64
 }
 
 // Leads reports whether Raft leads in term.
@@ -50,6 +54,9 @@ func (l *leadership) Leads(term uint64) bool {
 func (l *leadership) Keeps(term uint64) bool {
 	return l.Leads(term) && !l.hasResigned(term) && l.handedOver.Load() != term
 }
+
+// isEstablished reports whether this node has applied an entry of its term, and so all that it has inherited.
+func (l *leadership) isEstablished() bool { return l.machine.Applied().Term == l.raft.CurrentTerm() }
 
 // Yield ends the epoch of term, although Raft may still lead. Proposals are refused with reason.
 func (l *leadership) Yield(term uint64, reason error) {
@@ -94,6 +101,7 @@ func (l *leadership) follow() {
 
 func (l *leadership) elected() {
 	term := l.raft.CurrentTerm()
+	l.fsm.led.Store(term)
 	epoch := l.proposer.Begin(term)
 	l.tasks.Go(func() { l.establish(epoch, term) })
 }
@@ -132,7 +140,7 @@ func (l *leadership) establishWith(epoch, term uint64, apply func(raft.Log) raft
 		future := apply(raft.Log{Data: data})
 		err := proposer.Await(future, l.raftDone)
 		switch {
-		case err == nil && future.Response().(proposer.Result).Executed():
+		case err == nil && l.awaitFirst(future).Executed():
 			if l.proposer.Open(epoch) {
 				l.logger.Info("this node leads", "term", term, "after", time.Since(start))
 				l.leader.kick()
@@ -151,6 +159,16 @@ func (l *leadership) establishWith(epoch, term uint64, apply func(raft.Log) raft
 		}
 	}
 	return false
+}
+
+// awaitFirst returns the result of the leadership's first command, which is committed. If a backlog is in its way,
+// another voter may take over meanwhile.
+func (l *leadership) awaitFirst(first raft.ApplyFuture) proposer.Result {
+	ctx, cancel := context.WithCancel(l.ctx)
+	defer cancel()
+	l.first.Store(first.Index())
+	l.tasks.Go(func() { l.yieldToApplied(ctx, first.Index()) })
+	return first.Response().(proposer.Result).Await(l.raftDone)
 }
 
 // transferLimit is how long a leadership transfer may take. Raft gives up after one election

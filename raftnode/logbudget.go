@@ -38,11 +38,7 @@ func (b *logBudget) registerUpTo(rank diskbudget.Rank, name string, limit func()
 	})
 }
 
-// cuttable returns the last entry that this node does not need itself once its state is durable.
-func (b *logBudget) cuttable() uint64 {
-	last := b.logs.LastIndex()
-	return min(b.machine.Applied().Index, last-min(last, trailingEntries))
-}
+func (b *logBudget) cuttable() uint64 { return cuttable(b.logs, b.machine) }
 
 // release ends a hold of retention, and frees what only it has kept.
 func (b *logBudget) release(h *hold) error {

@@ -20,24 +20,36 @@ type memberView struct {
 	refreshes chan struct{}
 
 	mu sync.Mutex
-	// applied is the configuration in the state machine.
-	applied raft.Configuration
+	// committed is the last configuration that is known to be committed, and index is that of its entry.
+	committed raft.Configuration
+	index     uint64
+	// logged is the last configuration in the log at the start. It counts until Raft runs.
+	logged raft.Configuration
 	// learned holds the members that other members reported, with their addresses. A node that was
 	// away during a membership change must let them connect. Otherwise a leader that it does not
 	// know yet could never send it that change.
 	learned map[string]string
 }
 
-func newMemberView(a raftlog.Applied) (*memberView, error) {
-	v := &memberView{refreshes: make(chan struct{}, 1)}
-	if a.Index > 0 {
-		c, err := membership.Decode(a.Membership)
-		if err != nil {
+// newMemberView takes the record of the state after the replay at a start, and the last membership in the log.
+func newMemberView(replayed raftlog.Applied, logged []byte) (v *memberView, err error) {
+	v = &memberView{refreshes: make(chan struct{}, 1), index: replayed.MembershipIndex}
+	if replayed.Index > 0 {
+		if v.committed, err = membership.Decode(replayed.Membership); err != nil {
 			return nil, err
 		}
-		v.applied = c
 	}
-	return v, nil
+	if v.logged = v.committed; logged != nil {
+		v.logged, err = membership.Decode(logged)
+	}
+	return v, err
+}
+
+// committedIndex returns the index of the last membership change that is known to be committed.
+func (v *memberView) committedIndex() uint64 {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.index
 }
 
 // follow makes Raft's latest configuration, committed or not, the one that counts.
@@ -48,9 +60,7 @@ func (v *memberView) configuration() raft.Configuration {
 	if r := v.raft.Load(); r != nil {
 		return r.GetConfiguration().Configuration()
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	return v.applied
+	return v.logged
 }
 
 // withLeader returns configuration and the leader. A node that waits for its first snapshot knows no other member.
@@ -146,17 +156,17 @@ func (v *memberView) refresh() {
 	}
 }
 
-// update replaces the learned members with those in infos. It ignores members that have applied
+// update replaces the learned members with those in infos. It ignores members that have committed
 // less than this node, because they may still count members that left. This node would remember
 // such a member's data directory, and later refuse a new node with the same id.
 func (v *memberView) update(infos map[string]peer.Info, machine StateMachine) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	// Read under the lock: if a removal is applied later, replace deletes that member from learned.
-	applied := machine.Applied().Index
+	// Read under the lock: if a removal is committed later, replace deletes that member from learned.
+	own := max(machine.Applied().Index, v.index)
 	v.learned = map[string]string{}
 	for _, info := range infos {
-		if info.AppliedIndex < applied {
+		if committedOn(&info) < own {
 			continue
 		}
 		for _, m := range info.Members {
@@ -165,24 +175,24 @@ func (v *memberView) update(infos map[string]peer.Info, machine StateMachine) {
 	}
 }
 
-// replace records the applied configuration, and returns the members that left.
-func (v *memberView) replace(c raft.Configuration) (left []string) {
+// replace records a committed configuration, and returns the members that left.
+func (v *memberView) replace(c raft.Configuration, index uint64) (left []string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	for _, s := range v.applied.Servers {
+	for _, s := range v.committed.Servers {
 		if _, ok := membership.Find(c, string(s.ID)); !ok {
 			left = append(left, string(s.ID))
 			delete(v.learned, string(s.ID))
 		}
 	}
-	v.applied = c
+	v.committed, v.index = c, index
 	return left
 }
 
 // forgetNonMembers forgets all nodes that are not members when this node starts. The process may
-// have ended between a removal and membershipApplied.
+// have ended between a removal and membershipCommitted.
 func (n *Node) forgetNonMembers() error {
-	c := n.members.applied
+	c := n.members.logged
 	if len(c.Servers) == 0 {
 		return nil // the members are not known yet
 	}

@@ -325,13 +325,11 @@ func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
 	}
 	eventually(t, "it is promoted", func() bool { return c.leader().PromoteMember(testContext(t), again.id) == nil })
 	c.agree()
-	// The peer that was away refuses it until it has applied the removal.
-	away.machine.mu.Lock()
-	var apply gate
-	away.machine.beforeApply = apply.pass
-	away.machine.mu.Unlock()
-	apply.close()
-	defer apply.open()
+	// The peer that was away refuses it until it has the removal.
+	var disk gate
+	c.tune = func(cfg *Config) { cfg.wrapLog = func(l raft.LogStore) raft.LogStore { return pausedLog{l, &disk} } }
+	disk.close()
+	defer disk.open()
 	// It would also believe any member that it asks, and the new one itself while it knows no leader.
 	for id := range c.nodes {
 		c.network.block(away.id, id)
@@ -350,7 +348,7 @@ func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
 	for id := range c.nodes {
 		c.network.unblock(away.id, id)
 	}
-	apply.open()
+	disk.open()
 	c.agree()
 	eventually(t, "they talk", func() bool {
 		_, err := again.peers.askInfo(testContext(t), away.id, away.address)
@@ -410,7 +408,7 @@ func TestMembersAreLearnedFromThoseThatAreAhead(t *testing.T) {
 	t.Parallel()
 	machine := newFakeMachine()
 	machine.state.Applied.Index = 10
-	v := &memberView{applied: raft.Configuration{Servers: []raft.Server{{ID: "n1"}, {ID: "n2"}}}}
+	v := &memberView{logged: raft.Configuration{Servers: []raft.Server{{ID: "n1"}, {ID: "n2"}}}}
 	v.update(map[string]peer.Info{
 		"n1": {AppliedIndex: 9, Members: []peer.Member{{ID: "gone"}}},
 		"n2": {AppliedIndex: 10, Members: []peer.Member{{ID: "new"}}},

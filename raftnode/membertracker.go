@@ -1,11 +1,13 @@
 package raftnode
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/stablekey"
 	"tidemark/raftnode/peer"
 )
 
@@ -15,6 +17,7 @@ type memberTracker struct {
 	*environment
 	members      *memberView
 	registry     *peer.FileRegistry
+	stable       raft.StableStore
 	mux          *peer.Mux
 	clients      *peer.Clients
 	peers        *surveyor
@@ -48,10 +51,26 @@ func (t *memberTracker) learn() {
 	}
 }
 
-// membershipApplied forgets the members that left: their ids are free for new nodes. It runs on
-// every node when the change is applied.
-func (t *memberTracker) membershipApplied(c raft.Configuration) {
-	for _, id := range t.members.replace(c) {
+// membershipCommitted follows a committed configuration. The members that left are forgotten once: their ids are free
+// for new nodes, and a replay of the same entry must not forget those.
+func (t *memberTracker) membershipCommitted(c raft.Configuration, index uint64) {
+	if left := t.members.replace(c, index); len(left) > 0 {
+		key := []byte(stablekey.LastDeparture)
+		followed, err := stableUint64(t.stable, key)
+		if err == nil && index > followed {
+			t.forget(left)
+			err = t.stable.SetUint64(key, index)
+		}
+		if err != nil {
+			t.cfg.Fatal(fmt.Errorf("record that members have left: %w", err))
+		}
+	}
+	t.members.refresh()
+	t.leader.kick()
+}
+
+func (t *memberTracker) forget(left []string) {
+	for _, id := range left {
 		if id == t.cfg.NodeID {
 			go t.logRemoved()
 			continue
@@ -65,8 +84,6 @@ func (t *memberTracker) membershipApplied(c raft.Configuration) {
 		t.mux.Dismiss(id, dismissGrace)
 		t.logger.Info("member removed", "peer", id)
 	}
-	t.members.refresh()
-	t.leader.kick()
 }
 
 // logRemoved logs that this node was removed. It waits first: the node may be reading old log
@@ -95,7 +112,7 @@ func (t *memberTracker) membershipMissed(c raft.Configuration) {
 // learnReplacements lets members connect that left and joined again with another data directory while this node was
 // away. Otherwise only the log tells, and this node would refuse such a member forever if it is the one that leads.
 func (t *memberTracker) learnReplacements(infos map[string]peer.Info) {
-	reported := reportedIncarnations(infos, t.machine.Applied().MembershipIndex, t.members.raft.Load().LastIndex())
+	reported := reportedIncarnations(infos, t.members.committedIndex(), t.members.raft.Load().LastIndex())
 	for id, incarnation := range reported {
 		if known, ok := t.registry.Known(id); !ok || known == incarnation {
 			continue

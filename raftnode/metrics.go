@@ -24,7 +24,7 @@ type Metrics struct {
 	installAlarms                                     prometheus.Counter
 
 	leadershipChanges prometheus.Counter
-	slowDiskTransfers prometheus.Counter
+	slowTransfers     prometheus.Counter
 	stalledFollowers  *prometheus.GaugeVec
 	standstill        *prometheus.GaugeVec
 	logAppendSeconds  prometheus.Histogram
@@ -86,8 +86,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		"Snapshots installed in excess of three a minute, or without catching up since the last one.")
 	m.leadershipChanges = counter("leader_changes_total",
 		"Leader changes that this node saw, including the loss of a leader.")
-	m.slowDiskTransfers = counter("slow_disk_transfers_total",
-		"Times that this node gave up leadership because its disk stayed far slower than a majority's.")
+	m.slowTransfers = counter("slow_disk_transfers_total",
+		"Times that this node gave up leadership because its disk, CPU or network stayed far slower than a majority's.")
 	m.election.Campaigns = counters("campaigns_total", "Elections that this node started early, "+
 		"by why the leader was gone: dead, resigned, silent or leaderless.", "cause")
 	for _, cause := range []string{
@@ -162,6 +162,10 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 		func() float64 { return float64(n.machine.Applied().Index) })
 	gauge("durable_index", "Last applied index that a crash cannot take back.",
 		func() float64 { return float64(n.machine.DurableIndex()) })
+	gauge("backlog_bytes", "Size of the committed entries that wait to be applied.",
+		func() float64 { return float64(n.fsm.backlog()) })
+	gauge("write_share", "The part of the time in which this node may write: below 1 while a voter must catch up.",
+		n.brake.share)
 	gauge("last_log_index", "Last index of the log.", func() float64 { return float64(n.raft.LastIndex()) })
 	gauge("first_log_index", "First index of the log.", func() float64 { return float64(n.logs.FirstIndex()) })
 	gauge("log_disk_bytes", "Size of the log on the disk.", func() float64 {

@@ -67,6 +67,7 @@ type Node struct {
 	addresses *peerAddresses
 	standing  *standing
 	age       *datadir.Age
+	replay    replayPlan
 	// standbys are the other members that are standbys. markedStandby says that this data directory is of one.
 	standbys      *standby.Roster
 	markedStandby bool
@@ -80,7 +81,6 @@ type Node struct {
 	needs     *memberNeeds
 	logBudget *logBudget
 	admission *admission
-	appends   *appendGate
 	transport *peer.Transport
 
 	// startRaft
@@ -90,6 +90,7 @@ type Node struct {
 	snapshots  *snapshotStore
 	fsm        *fsmAdapter
 	raft       *raft.Raft
+	brake      *brake
 	proposer   *proposer.Proposer
 
 	// buildParts
@@ -119,7 +120,8 @@ type Node struct {
 }
 
 // Open starts a node. Before the node listens or votes, Open checks that the log and the state
-// machine are consistent. The error may wrap tidemark.ErrForeignData, tidemark.ErrNewerFormat,
+// machine are consistent. After a crash it returns when the state is fit for clients; see Config.Removes.
+// The error may wrap tidemark.ErrForeignData, tidemark.ErrNewerFormat,
 // tidemark.ErrCorrupt, tidemark.ErrInvalid, ErrRecovering, ErrSuperseded or logstore.ErrOtherKind.
 func Open(cfg Config) (*Node, error) {
 	if err := cfg.check(); err != nil {
@@ -139,6 +141,9 @@ func Open(cfg Config) (*Node, error) {
 	n.watchdog = newWatchdog(n.environment)
 	if err := n.open(); err != nil {
 		return nil, err
+	}
+	if err := n.awaitReplay(); err != nil {
+		return nil, errors.Join(err, n.Shutdown(context.Background()))
 	}
 	return n, nil
 }
@@ -219,10 +224,10 @@ func (n *Node) openStores() error {
 	if n.registry, err = datadir.OpenRegistry(n.dir.Path()); err != nil {
 		return err
 	}
-	if n.members, err = newMemberView(n.machine.Applied()); err != nil {
+	if n.replay, err = planReplay(n.logs, n.machine.Applied()); err != nil {
 		return err
 	}
-	if err := n.replayRemovals(); err != nil {
+	if n.members, err = newMemberView(n.replay.replayed, n.replay.membership); err != nil {
 		return err
 	}
 	if n.cluster.ShouldForm() {
@@ -310,7 +315,6 @@ func (n *Node) buildTransport() {
 	n.fence.link = fenceLink{mux: n.mux, clients: n.clients, addresses: n.addresses, consult: n.Consult}
 	n.questions = n.newQuestions(0)
 	n.peers = &surveyor{self: n.cfg.NodeID, clients: n.clients, timeout: n.cfg.PeerTimeout}
-	n.appends = &appendGate{logs: n.logs, machine: n.machine, members: n.members}
 	n.buildDiskParts()
 	resuming := &resumer{ctx: n.ctx, members: n.members, peers: n.peers, retention: n.retention}
 	n.transport = peer.NewTransport(n.mux, peer.TransportConfig{
@@ -325,7 +329,7 @@ func (n *Node) buildTransport() {
 		Follows:          n.members.follows,
 		Sends:            n.members.sends,
 		OnReplicated:     n.replication.record,
-		BeforeAppend:     n.appends.beforeAppend,
+		BeforeAppend:     n.beforeAppend,
 		OnStreamEnded:    func(string) { n.elections.Kick() },
 		CandidateID:      n.members.candidateID,
 		OnVoted:          n.elections.Voted,
@@ -342,17 +346,7 @@ func (n *Node) startRaft() error {
 	n.formation = n.newFormation()
 	n.tracker = n.newMemberTracker()
 	n.deliveries = n.newDeliveries()
-	n.snapshots = newSnapshotStore(&n.cfg, n.retention)
-	n.snapshots.installed = func(index, term uint64) error { return fitLog(n.logs, index, term) }
-	n.snapshots.missed = n.tracker.membershipMissed
-	n.fsm = newFSMAdapter(&n.cfg, n.snapshots, n.retention)
-	n.appends.fsm = n.fsm
-	n.snapshots.receive = &n.watchdog.receive
-	n.snapshots.kept = &n.kept
-	n.snapshots.arrival = &n.arrival
-	n.fsm.onMembership, n.fsm.awaitSynced = n.tracker.membershipApplied, n.logs.AwaitSynced
-	n.fsm.removals = removals{n.logs.Stable(), n.cfg.Removes}
-	n.fsm.skipped = func(first, last uint64) error { return onlyRaftsOwn(n.logs.Log(), first, last) }
+	n.buildStateParts()
 	if err := n.formation.bootstrap(); err != nil {
 		return err
 	}
@@ -375,8 +369,10 @@ func (n *Node) startRaft() error {
 	n.raft = r
 	leads.Store(r)
 	n.commits = n.newCommitWatch()
+	n.brake = &brake{environment: n.environment, members: n.members, peers: n.peers, replication: &n.replication}
 	n.proposer = proposer.New(proposer.Config{
 		Stalled:            n.commits.refusal,
+		Share:              n.brake.share,
 		Apply:              func(l raft.Log) raft.ApplyFuture { return r.ApplyLog(l, 0) },
 		Now:                n.clock.Now,
 		AppendEntry:        n.cfg.AppendEntry,
@@ -405,6 +401,7 @@ func (n *Node) start() {
 	n.server = peer.NewServer(n.mux, peerService{n})
 	n.stopMetrics = n.metrics.watch(n)
 	context.AfterFunc(n.ctx, n.logBudget.register())
+	n.tasks.Go(n.fsm.run)
 	n.tasks.Go(func() { question.Serve(n.mux.QuestionListener(), peerService{n}.answer) })
 	n.tasks.Go(func() { n.learner.Run(n.ctx, n.raft, n.transport) })
 	n.tasks.Go(func() { n.watcher.Run(n.ctx) })
@@ -416,12 +413,12 @@ func (n *Node) start() {
 	n.tasks.Go(n.followers.watchFollowers)
 	n.tasks.Go(func() { n.commits.run(n.proposer.RefuseQueued) })
 	n.tasks.Go(n.pace.run)
+	n.tasks.Go(func() { n.brake.run(n.raft) })
 	n.tasks.Go(n.leadership.slow.run)
 	n.tasks.Go(n.needs.run)
 	n.tasks.Go(n.followers.watchHeartbeats)
 	n.tasks.Go(n.watchdog.run)
 	n.tasks.Go(n.watchdog.pingMainLoop)
-	n.tasks.Go(n.watchdog.searchUnapplied)
 	n.tasks.Go(func() { n.formation.run(n.raft) })
 	n.tasks.Go(n.advanceAge)
 	n.tasks.Go(n.addressWatch.followAddresses)
@@ -452,27 +449,6 @@ func (n *Node) advanceAge() {
 		n.failures.Warn(n.logger, "age", "cannot update the age of the data directory; peers may miss a rollback",
 			"error", err)
 	})
-}
-
-// TakeSnapshot makes the state durable and shortens the log. It returns an index and a term up to
-// which the state is durable.
-func (n *Node) TakeSnapshot(ctx context.Context) (index, term uint64, err error) {
-	if n.stopping.Load() {
-		return 0, 0, tidemark.ErrStopping
-	}
-	for {
-		a := n.machine.Applied()
-		overtaken := n.snapshots.overtaken.Load()
-		err := n.compactor.snapshot(ctx)
-		switch {
-		case err == nil:
-			return a.Index, a.Term, nil
-		case n.snapshots.overtaken.Load() == overtaken:
-			return 0, 0, fmt.Errorf("take a snapshot: %w", err)
-		}
-		// A snapshot from the leader was installed meanwhile: try again. Raft's error does not wrap
-		// the one that Persist returned, so the counter has to tell.
-	}
 }
 
 // WaitApplied returns nil once this node's state machine has applied index. The index must come

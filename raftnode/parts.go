@@ -9,6 +9,7 @@ import (
 	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/question"
 	"tidemark/raftnode/internal/reads"
+	"tidemark/raftnode/internal/slowness"
 )
 
 // buildParts builds the parts that need Raft, each after those that it uses. It starts nothing.
@@ -34,7 +35,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 		IsLeader: n.proposer.Accepts,
 		Answered: n.reachability.heard,
 	}
-	n.watchdog.attach(n.raft, n.fsm.applied.Load, n.logs.Log())
+	n.watchdog.raft, n.watchdog.fsm = n.raft, n.fsm
 	n.leadership = &leadership{
 		environment: n.environment,
 		raft:        n.raft,
@@ -45,6 +46,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 		members:     n.members,
 		peers:       n.peers,
 		replication: &n.replication,
+		fsm:         n.fsm,
 		hasResigned: n.elections.HasResigned,
 		notify:      notify,
 	}
@@ -56,13 +58,24 @@ func (n *Node) buildParts(notify <-chan bool) {
 	n.changes = n.newMemberChanges()
 	n.addressWatch = n.newAddressWatch()
 	n.upgrader = n.newUpgrader()
-	n.compactor = &compactor{
-		environment: n.environment,
-		raft:        n.raft,
-		proposer:    n.proposer,
-		logs:        n.logs,
-		retention:   n.retention,
-	}
+	n.compactor = &compactor{environment: n.environment, proposer: n.proposer, logs: n.logs, retention: n.retention}
+}
+
+// buildStateParts builds the parts by which Raft sees the state machine. The replay of the start is their backlog.
+func (n *Node) buildStateParts() {
+	n.snapshots = newSnapshotStore(&n.cfg, n.retention)
+	n.snapshots.installed = func(index, term uint64) error { return fitLog(n.logs, index, term) }
+	n.snapshots.missed = n.tracker.membershipMissed
+	n.snapshots.receive = &n.watchdog.receive
+	n.snapshots.kept = &n.kept
+	n.snapshots.arrival = &n.arrival
+	n.snapshots.replayed = n.replay.replayed
+	n.fsm = newFSMAdapter(n.ctx, &n.cfg, n.snapshots, n.logs)
+	n.fsm.onMembership = n.tracker.membershipCommitted
+	n.fsm.onApplied = func(took time.Duration) { n.delays.Add(slowness.Apply, took) }
+	n.fsm.removals = removals{n.logs.Stable(), n.cfg.Removes, n.replay.replayed.Index}
+	n.fsm.due.Store(n.replay.replayed.Index)
+	n.fsm.backlogBytes.Store(n.replay.bytes)
 }
 
 func newElections(env *environment) *election.Elections {
@@ -164,6 +177,7 @@ func (n *Node) newMemberTracker() *memberTracker {
 		environment:  n.environment,
 		members:      n.members,
 		registry:     n.registry,
+		stable:       n.logs.Stable(),
 		mux:          n.mux,
 		clients:      n.clients,
 		peers:        n.peers,
@@ -193,8 +207,8 @@ func (n *Node) newDeliveries() *deliveries {
 	}
 }
 
-func (n *Node) newSender() timedSender {
-	return timedSender{meter: &n.appendTimes, sender: &sender{
+func (n *Node) newSender() *sender {
+	return &sender{
 		Transport:   n.transport,
 		ctx:         n.ctx,
 		members:     n.members,
@@ -203,7 +217,7 @@ func (n *Node) newSender() timedSender {
 		logger:      n.logger,
 		replication: &n.replication,
 		deliveries:  n.deliveries,
-	}}
+	}
 }
 
 func (n *Node) newCommitWatch() *commitWatch {
@@ -225,6 +239,7 @@ func (n *Node) buildWatches() {
 		commits:     n.commits,
 		arrival:     &n.arrival,
 		admission:   n.admission,
+		fsm:         n.fsm,
 	}
 	n.standbyWatch = &standbyWatch{
 		environment: n.environment,
@@ -239,7 +254,10 @@ func (n *Node) buildWatches() {
 		members:       n.members,
 		peers:         n.peers,
 		sendsSnapshot: n.snapshots.sending,
-		waitsFor:      n.deliveries.waitsFor,
+		waitsFor: func(id string) bool {
+			member := n.replication.of(id, n.raft.CurrentTerm())
+			return member.isFull() || n.deliveries.waitsFor(id)
+		},
 	}
 }
 

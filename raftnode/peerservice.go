@@ -83,6 +83,10 @@ func (n *Node) info() peer.Info {
 		Drained:       n.drained.Load(),
 		Standby:       n.IsStandby(),
 		Behind:        n.pace.reason(),
+		BacklogBytes:  n.fsm.backlog(),
+		BacklogLimit:  n.pace.backlogLimit.Load(),
+		Delay:         n.delays.Delay(),
+		Distance:      n.leadership.slow.distance(),
 
 		ReceivesSnapshot: transfer.ReceivesSnapshot,
 		SnapshotBytes:    transfer.SnapshotBytes,

@@ -5,11 +5,6 @@ import "tidemark/internal/planted"
 // Planted bugs of the log, snapshots and forming a cluster: faults that test builds contain on
 // purpose. See package internal/planted.
 
-// plantedStaleSnapshot reports whether Raft may finish a local snapshot that an installed one has
-// overtaken. The planted bug SnapshotBehindInstall allows it. The check "snapshots-for-ever" finds
-// it.
-func plantedStaleSnapshot() bool { return planted.Is(planted.SnapshotBehindInstall) }
-
 // plantedHold returns the first log entry to keep for the receiver of a snapshot: index. The planted
 // bug HoldOneShort keeps one entry less, the one whose term the sender needs. The check
 // "snapshots-for-ever" finds it.
@@ -22,10 +17,7 @@ func plantedHold(index uint64) uint64 {
 
 // plantedForgetsSnapshot reports whether a follower compares a request with its log alone. The planted bug
 // RepeatRefused does, and refuses a repeated request after a snapshot. The check "snapshots-for-ever" finds it.
-// SnapshotBehindInstall does too: the comparison with the Applied record is a second defence against it.
-func plantedForgetsSnapshot() bool {
-	return planted.Is(planted.RepeatRefused) || planted.Is(planted.SnapshotBehindInstall)
-}
+func plantedForgetsSnapshot() bool { return planted.Is(planted.RepeatRefused) }
 
 // plantedIncrementStart returns the first entry of an incremental backup: next. The planted bug
 // IncrementOneShort leaves that entry out. The check "lost-append" finds it in a restored cluster.

@@ -140,8 +140,7 @@ func replaceMembers(cfg *Config, dir *Directory, logs Logs, configuration raft.C
 	if err := datadir.RecordRecovery(dir.Path(), recovery); err != nil {
 		return err
 	}
-	adapter := newFSMAdapter(cfg, nil, newRetention(cfg.TrailingTime, cfg.TrailingBytes))
-	a, err := replay(adapter, logs, logs.LastIndex())
+	a, err := replayAll(cfg, logs)
 	if err != nil {
 		return err
 	}

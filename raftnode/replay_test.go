@@ -1,7 +1,6 @@
 package raftnode
 
 import (
-	"bytes"
 	"slices"
 	"testing"
 
@@ -10,9 +9,7 @@ import (
 
 func TestANodeAloneReplaysUpToItsLastRemoval(t *testing.T) {
 	bothLogStores(t, func(t *testing.T, kind logstore.Kind) {
-		c := newCluster(t, kind, 3, func(cfg *Config) {
-			cfg.Removes = func(entry []byte) bool { return bytes.Contains(entry, []byte("recall")) }
-		})
+		c := newCluster(t, kind, 3, recalls)
 		for i := range maxAppendEntries + 3 {
 			c.propose(string(rune('A' + i)))
 		}

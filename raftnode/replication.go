@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -9,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tidemark/raftnode/internal/membership"
 )
 
 // replication records, on a leader, which members accept its log. A member can answer heartbeats and status calls
@@ -35,7 +38,17 @@ type replica struct {
 	far bool
 	// slowFrom is the time from which it counts as a member that needs long to catch up, if it is still far then.
 	slowFrom time.Time
+	// backlog is what it has reported as not applied, and what it was sent since. backlogLimit is 0 until it has
+	// reported one. leftBehind says that the brake has given it up.
+	backlog, backlogLimit uint64
+	leftBehind            bool
 }
+
+// isFull reports whether the member wants no more log.
+func (m *replica) isFull() bool { return m.backlog >= cmp.Or(m.backlogLimit, unreportedBacklog) }
+
+// unreportedBacklog is how much log a member gets before the leader has asked it, which takes about a second.
+const unreportedBacklog = 64 << 20
 
 // farPatience is how long a member may be far behind in the log before writes that need it are refused. After a pause
 // of its disk it catches up within milliseconds.
@@ -104,6 +117,13 @@ func (r *replication) fails(id string, term uint64) bool { return r.of(id, term)
 // Otherwise the error gives the reason for each one that has not.
 func (r *replication) majorityAccepted(servers []raft.Server, term uint64, since time.Time) error {
 	return r.majority(servers, term, func(member replica) bool { return !member.accepted.Before(since) })
+}
+
+// needs reports whether a member is a voter, and the others cannot commit without it.
+func (r *replication) needs(c raft.Configuration, id string, term uint64) bool {
+	return membership.IsVoter(c, id) && r.majority(membership.Voters(c), term, func(member replica) bool {
+		return member.failure == nil && time.Since(member.accepted) < farPatience && !member.isFull()
+	}) != nil
 }
 
 // majorityNear returns an error if some servers fail, and the majority therefore needs one that is far behind.

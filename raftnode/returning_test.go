@@ -2,7 +2,6 @@ package raftnode
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"testing"
@@ -14,37 +13,6 @@ import (
 )
 
 // These tests are about a follower that returns after it was away.
-
-func TestEntriesThatWaitForASlowStateMachineAreBounded(t *testing.T) {
-	bubble.Run(t, testEntriesThatWaitForASlowStateMachineAreBounded)
-}
-
-func testEntriesThatWaitForASlowStateMachineAreBounded(t *testing.T) {
-	c := newCluster(t, logstore.WAL, 3, nil)
-	c.propose("a")
-	c.agree()
-	leader := c.leader()
-	away := c.followers(leader)[0]
-	c.stop(away.id)
-	for i := range 300 {
-		if _, err := leader.Propose(testContext(t), fmt.Append(nil, i)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	var apply gate
-	away.machine.beforeApply = apply.pass
-	apply.close()
-	defer apply.open()
-	c.restart(away.id)
-	eventually(t, "the state machine has work", func() bool { return apply.waiting() > 0 })
-	time.Sleep(3 * time.Second)
-	// 128, and the request that crossed the limit.
-	if waiting := away.raft.AppliedIndex() - away.machine.Applied().Index; waiting > 128+32 {
-		t.Errorf("%d entries wait in memory; each can have 512 KiB", waiting)
-	}
-	apply.open()
-	c.agree()
-}
 
 func TestIncrementThatAnInstallOvertakesSaysThatTheLogIsGone(t *testing.T) {
 	bubble.Run(t, testIncrementThatAnInstallOvertakesSaysThatTheLogIsGone)

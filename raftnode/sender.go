@@ -34,7 +34,19 @@ type sender struct {
 // AppendEntries implements raft.Transport. The library continues after the entries that are left in args.
 func (s *sender) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 	args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if len(args.Entries) > 0 && s.holdBack(string(id), string(target), args) {
+		// The library goes back to the beginning of the log, finds it cut, and sends a snapshot.
+		*resp = raft.AppendEntriesResponse{Term: args.Term, NoRetryBackoff: true}
+		return nil
+	}
 	err := s.sendPortion(id, target, args, resp)
+	if err == nil && resp.Success && len(args.Entries) > 0 {
+		s.replication.update(string(id), args.Term, func(member *replica) {
+			for _, entry := range args.Entries {
+				member.backlog += uint64(len(entry.Data))
+			}
+		})
+	}
 	// A heartbeat has no commit index.
 	if err == nil && resp.Success && args.LeaderCommitIndex > 0 {
 		has := args.PrevLogEntry + uint64(len(args.Entries))
@@ -172,7 +184,9 @@ func (s *sender) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		return errLeadsNoMore // the member would read the whole snapshot before it refuses it
 	}
 	has := committedOn(&info)
-	if !answered || info.Term > args.Term || !s.spares(id, has) {
+	member := s.replication.of(string(id), args.Term)
+	if !answered || info.Term > args.Term || (member.leftBehind && member.isFull()) || !s.spares(id, has) {
+		defer s.replication.update(string(id), args.Term, func(member *replica) { member.backlog = 0 })
 		return s.deliveries.send(receiver{string(id), string(target), args.Term}, args, resp, stream)
 	}
 	s.logger.Info("a member needs no snapshot, because the log reaches it", "peer", string(id), "index", has)

@@ -47,13 +47,14 @@ func (n *Node) shutdown(ctx context.Context) error {
 	n.cancel(tidemark.ErrStopping)
 	n.stopMetrics()
 	stopped := make(chan error, 1)
-	n.fsm.halt()
 	go func() {
 		shutdown := n.raft.Shutdown()
 		// Raft reads a received snapshot to its end, and sends an outgoing one to its end, unless
 		// the connection breaks.
 		err := n.closePeers()
-		stopped <- errors.Join(shutdown.Error(), err)
+		err = errors.Join(shutdown.Error(), err)
+		<-n.fsm.ended
+		stopped <- err
 	}()
 	var err error
 	select {

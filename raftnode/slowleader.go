@@ -2,6 +2,8 @@ package raftnode
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -9,20 +11,22 @@ import (
 
 	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/internal/membership"
-	"tidemark/raftnode/internal/slowdisk"
+	"tidemark/raftnode/internal/slowness"
 	"tidemark/raftnode/logstore"
+	"tidemark/raftnode/peer"
 )
 
 const (
-	// restAfterHandOver is the least time between two transfers of one node. A disk that is slow only while its node
+	// restAfterHandOver is the least time between two transfers of one node. A node that is slow only while it
 	// leads would otherwise send leadership round and round.
 	restAfterHandOver = 10 * time.Minute
 	// restAfterFailure follows a transfer that failed, since each one interrupts the writes.
 	restAfterFailure = time.Minute
+	// sampleTime is the mean time between two samples of the wait for a processor.
+	sampleTime = 250 * time.Millisecond
 )
 
-// slowLeader transfers leadership while this node's disk stays far slower than a majority's. Package slowdisk has the
-// rule.
+// slowLeader transfers leadership while this node stays far slower than a majority. Package slowness has the rule.
 type slowLeader struct {
 	*environment
 	leadership *leadership
@@ -38,29 +42,88 @@ type slowNote struct {
 	until time.Time
 }
 
-// SlowDisk says that this node leads with a disk that is far slower than a majority's, or has lately given up
-// leadership for that reason. Otherwise it returns "".
-func (n *Node) SlowDisk() string {
-	if note := n.leadership.slow.note.Load(); note != nil && time.Now().Before(note.until) {
+// status says that this node leads although it is slow, or has lately given up leadership for that reason, or is "".
+func (s *slowLeader) status() string {
+	if note := s.note.Load(); note != nil && time.Now().Before(note.until) {
 		return note.text
 	}
 	return ""
 }
 
+// run measures this node, and judges it while it leads.
 func (s *slowLeader) run() {
 	var term uint64
-	for pause.For(s.ctx, slowdisk.Period) {
-		l := s.leadership
-		if now := l.raft.CurrentTerm(); now != term || !l.Leads(now) {
-			term = now
-			s.appendTimes.Reset()
-		} else if verdict := s.appendTimes.Judge(membership.VoterIDs(l.members.configuration())); verdict != nil {
+	var row slowness.Row
+	for s.sampleWaits() {
+		delay, wrote := s.delays.EndPeriod()
+		if now := s.leadership.raft.CurrentTerm(); now != term || !s.leadership.Leads(now) {
+			term, row = now, slowness.Row{}
+		} else if verdict := s.judge(delay); row.Add(verdict != nil, wrote) {
 			s.handOver(verdict, term)
 		}
 	}
 }
 
-func (s *slowLeader) handOver(verdict *slowdisk.Verdict, term uint64) {
+// sampleWaits measures for one period how late this process wakes. The times are random, so that they cannot keep step
+// with a CPU quota. It reports false if the node stops.
+func (s *slowLeader) sampleWaits() bool {
+	for end := time.Now().Add(slowness.Period); time.Now().Before(end); {
+		due := time.Now().Add(min(rand.N(2*sampleTime), time.Until(end)))
+		if !pause.For(s.ctx, time.Until(due)) {
+			return false
+		}
+		s.delays.Add(slowness.Wait, max(time.Since(due), 0))
+	}
+	return true
+}
+
+// judge compares the answers of this leader with those that each voter would give in its place.
+func (s *slowLeader) judge(delay time.Duration) *slowness.Verdict {
+	own := delay + s.distance()
+	if own < slowness.Floor {
+		return nil
+	}
+	c, others := s.leadership.members.configuration(), map[string]time.Duration{}
+	for id, info := range s.leadership.peers.surveyVoters(s.ctx, c) {
+		if info.Delay > 0 {
+			others[id] = info.Delay + info.Distance
+		}
+	}
+	return slowness.Judge(own, others, len(membership.Voters(c)))
+}
+
+// distance returns the round trip in which this node reaches a majority that needs no other leader.
+func (s *slowLeader) distance() time.Duration {
+	l := s.leadership
+	_, leader := l.raft.LeaderWithID()
+	voters := membership.Voters(l.members.configuration())
+	roundTrips := []time.Duration{0}
+	for _, v := range voters {
+		if took := l.peers.clients.RoundTrip(string(v.ID)); took > 0 && v.ID != leader {
+			roundTrips = append(roundTrips, took)
+		}
+	}
+	slices.Sort(roundTrips)
+	return roundTrips[min(len(voters)/2, len(roundTrips)-1)]
+}
+
+// slowMembers returns a line for the status about each member that is far slower than a majority of the voters.
+func slowMembers(c raft.Configuration, infos map[string]peer.Info) (lines []string) {
+	voters, delays := membership.VoterIDs(c), map[string]time.Duration{}
+	for _, id := range voters {
+		if delay := infos[id].Delay; delay > 0 {
+			delays[id] = delay
+		}
+	}
+	for _, member := range c.Servers {
+		if verdict := slowness.Judge(infos[string(member.ID)].Delay, delays, len(voters)); verdict != nil {
+			lines = append(lines, fmt.Sprintf("%s is slow: %v; check its CPU and its disk", member.ID, verdict))
+		}
+	}
+	return lines
+}
+
+func (s *slowLeader) handOver(verdict *slowness.Verdict, term uint64) {
 	if time.Now().Before(s.restsUntil) {
 		s.stay(verdict, "it tries no transfer before "+s.restsUntil.UTC().Format(time.RFC3339))
 		return
@@ -70,8 +133,8 @@ func (s *slowLeader) handOver(verdict *slowdisk.Verdict, term uint64) {
 		s.stay(verdict, "each faster voter is drained, behind or short of disk space")
 		return
 	}
-	s.logger.Warn("the disk stays far slower than a majority's; transferring leadership",
-		"to", successor, "own_write", verdict.Own, "majority_write", verdict.Majority)
+	s.logger.Warn("this node stays far slower than a majority; transferring leadership",
+		"to", successor, "own_answer", verdict.Own, "majority_answer", verdict.Majority)
 	_, err := s.leadership.transferOnRequest(s.ctx, successor)
 	if s.leadership.Leads(term) { // not by err: a slow node can miss the deadline of a transfer that succeeds
 		s.restsUntil = time.Now().Add(restAfterFailure)
@@ -81,7 +144,7 @@ func (s *slowLeader) handOver(verdict *slowdisk.Verdict, term uint64) {
 	if s.leadership.handedOver.Load() != term { // it has lost its leadership in another way
 		return
 	}
-	s.metrics.slowDiskTransfers.Inc()
+	s.metrics.slowTransfers.Inc()
 	s.restsUntil = time.Now().Add(restAfterHandOver)
 	s.note.Store(&slowNote{
 		text:  fmt.Sprintf("this node gave up leadership at %s: %v", time.Now().UTC().Format(time.RFC3339), verdict),
@@ -90,40 +153,23 @@ func (s *slowLeader) handOver(verdict *slowdisk.Verdict, term uint64) {
 }
 
 // stay reports why this node still leads.
-func (s *slowLeader) stay(verdict *slowdisk.Verdict, why string) {
-	s.failures.Warn(s.logger, "slow disk", "the disk stays far slower than a majority's, but this node still leads",
-		"own_write", verdict.Own, "majority_write", verdict.Majority, "reason", why)
+func (s *slowLeader) stay(verdict *slowness.Verdict, why string) {
+	s.failures.Warn(s.logger, "slow", "this node stays far slower than a majority, but still leads",
+		"own_answer", verdict.Own, "majority_answer", verdict.Majority, "reason", why)
 	s.note.Store(&slowNote{
 		text:  fmt.Sprintf("this node leads although %v; %s", verdict, why),
-		until: time.Now().Add(3 * slowdisk.Period),
+		until: time.Now().Add(3 * slowness.Period),
 	})
 }
 
 // timedAppends returns a Config.OpenLogs whose logs report their appends to a meter.
-func timedAppends(open func(logstore.Options) (Logs, error), m *slowdisk.Meter) func(logstore.Options) (Logs, error) {
+func timedAppends(open func(logstore.Options) (Logs, error), m *slowness.Meter) func(logstore.Options) (Logs, error) {
 	return func(o logstore.Options) (Logs, error) {
 		others := o.OnAppend
 		o.OnAppend = func(entries, bytes int, took time.Duration) {
 			others(entries, bytes, took)
-			m.Appended(took)
+			m.Add(slowness.Append, took)
 		}
 		return open(o)
 	}
-}
-
-// timedSender reports to a meter how long the followers take to accept entries.
-type timedSender struct {
-	*sender
-	meter *slowdisk.Meter
-}
-
-// AppendEntries implements raft.Transport.
-func (s timedSender) AppendEntries(id raft.ServerID, target raft.ServerAddress,
-	args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	start := time.Now()
-	err := s.sender.AppendEntries(id, target, args, resp)
-	if err == nil && resp.Success && len(args.Entries) > 0 {
-		s.meter.Replicated(string(id), time.Since(start))
-	}
-	return err
 }

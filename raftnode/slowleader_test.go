@@ -2,6 +2,7 @@ package raftnode
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"strings"
 	"sync"
@@ -78,21 +79,22 @@ type diskCluster struct {
 	first *testNode
 	// others are the followers of first.
 	others []*testNode
-	// syncTimes has a time.Duration by node. distant has the addresses to which entries travel slowly.
+	// syncTimes has a time.Duration by node. distant has the addresses of nodes that are far from all others.
 	syncTimes, distant sync.Map
 }
 
-// distantConn delays what has a command of write in it. A delay of gRPC's writes would stop virtual time.
+// distantConn delays answers. A delay of gRPC's writes would stop virtual time.
 type distantConn struct {
 	net.Conn
 	isDistant func() bool
 }
 
-func (c distantConn) Write(b []byte) (int, error) {
-	if c.isDistant() && strings.Contains(string(b), "written") {
-		time.Sleep(400 * time.Millisecond)
+func (c distantConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if err == nil && c.isDistant() {
+		time.Sleep(250 * time.Millisecond)
 	}
-	return c.Conn.Write(b)
+	return n, err
 }
 
 func newDiskCluster(t *testing.T, voters int) *diskCluster {
@@ -118,7 +120,11 @@ func newDiskCluster(t *testing.T, voters int) *diskCluster {
 			if err != nil {
 				return nil, err
 			}
-			return distantConn{conn, func() bool { _, is := c.distant.Load(to); return is }}, nil
+			return distantConn{conn, func() bool {
+				_, there := c.distant.Load(to)
+				_, here := c.distant.Load(cfg.RaftAdvertise)
+				return here || there
+			}}, nil
 		}
 	})
 	c.propose("first")
@@ -149,13 +155,13 @@ func (c *diskCluster) wantElections(want uint64, d time.Duration) {
 	before := c.first.raft.CurrentTerm()
 	c.write(d)
 	if got := c.first.raft.CurrentTerm() - before; got != want {
-		c.t.Fatalf("%d elections in %v, want %d; the first leader says %q", got, d, want, c.first.SlowDisk())
+		c.t.Fatalf("%d elections in %v, want %d; the first leader says %q", got, d, want, c.first.leadership.slow.status())
 	}
 }
 
 func (c *diskCluster) wantNote(text string) {
 	c.t.Helper()
-	if got := c.first.SlowDisk(); !strings.Contains(got, text) || (got == "") != (text == "") {
+	if got := c.first.leadership.slow.status(); !strings.Contains(got, text) || (got == "") != (text == "") {
 		c.t.Errorf("the first leader says %q, want %q", got, text)
 	}
 }
@@ -169,15 +175,34 @@ func TestLeaderWithASlowDiskHandsOver(t *testing.T) {
 			c.setSyncTime(slowSync, c.others[:(voters-3)/2]...)
 			c.wantElections(0, 15*time.Second)
 			c.wantElections(1, 25*time.Second)
-			c.wantNote("its disk took 1.5s for a write of the log, and a majority of the voters ")
+			c.wantNote("it takes 1.5s for an answer, and a majority of the voters ")
+			if warnings := fmt.Sprint(c.others[0].Status(testContext(t)).Warnings); !strings.Contains(warnings, c.first.id+" is slow") {
+				t.Errorf("a follower's status has the warnings %s", warnings)
+			}
 			c.wantNote("gave up leadership")
-			if got := counterValue(t, c.first.metrics.slowDiskTransfers); got != 1 {
+			if got := counterValue(t, c.first.metrics.slowTransfers); got != 1 {
 				t.Errorf("the metric counts %v transfers", got)
 			}
 			elapsed := stopwatch(t)
 			if c.propose("quick"); elapsed() > slowSync/5 {
 				t.Errorf("a write takes %v", elapsed())
 			}
+			c.wantElections(0, 30*time.Second)
+		})
+	}
+}
+
+func TestLeaderThatIsSlowForAnotherReasonHandsOver(t *testing.T) {
+	t.Parallel()
+	for name, begin := range map[string]func(c *diskCluster){
+		"it applies slowly":  func(c *diskCluster) { c.first.beforeApply(func() { time.Sleep(slowSync / 5) }) },
+		"it is far from all": func(c *diskCluster) { c.distant.Store(c.first.address, true) },
+	} {
+		bubble.Subtest(t, name, func(t *testing.T) {
+			c := newDiskCluster(t, 3)
+			begin(c)
+			c.wantElections(0, 15*time.Second)
+			c.wantElections(1, 25*time.Second)
 			c.wantElections(0, 30*time.Second)
 		})
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -21,9 +20,7 @@ import (
 // snapshotStore presents the state machine to Raft as its only snapshot.
 //
 //   - List returns the state machine's Applied record. The record is written in the same batch as
-//     the data, so it always matches the data.
-//   - A local snapshot consists of Create, localSnapshot.Persist and Close. It only makes the state
-//     machine durable.
+//     the data, so it always matches the data. During the replay at a start it returns where that will end.
 //   - Open streams a checkpoint of the state machine. The metadata that it returns belongs to that
 //     checkpoint, which is newer than what List returned.
 //   - A received snapshot consists of Create, Write…, Close, Open and FSM.Restore. Until Restore it
@@ -43,18 +40,10 @@ type snapshotStore struct {
 	metrics *Metrics
 	fatal   func(error)
 
-	// finishing is a semaphore. A local snapshot holds it from Persist to Release, and an install
-	// holds it while it replaces the state. Between Persist and Release Raft records the local
-	// snapshot as its latest one, from another goroutine than for a received snapshot. With the
-	// semaphore, a local snapshot either ends before the install, or Persist sees restored and
-	// refuses. Otherwise Raft's latest snapshot could fall back to an index before an emptied log
-	// (hashicorp/raft #248).
-	finishing chan struct{}
-	// restored is the index of the last received snapshot that Raft restored. The holder of
-	// finishing owns it.
-	restored uint64
-	// overtaken counts the local snapshots that were refused because of an installed one.
-	overtaken atomic.Uint64
+	// replayed is the record that the state has after the replay at the start. due returns the last entry that the
+	// node will apply without any further word from Raft.
+	replayed raftlog.Applied
+	due      func() uint64
 	// kept waits for the rest of its transfer; see resume.go.
 	kept    *keptSnapshot
 	arrival *arrival
@@ -86,7 +75,6 @@ func newSnapshotStore(cfg *Config, keep *retention) *snapshotStore {
 		logger:    cfg.Logger,
 		metrics:   cfg.Metrics,
 		fatal:     cfg.Fatal,
-		finishing: make(chan struct{}, 1),
 		pending:   map[string]*snapshotSink{},
 	}
 }
@@ -110,6 +98,9 @@ func snapshotMeta(id string, a raftlog.Applied, size int64) (*raft.SnapshotMeta,
 // List implements raft.SnapshotStore.
 func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	a := s.machine.Applied()
+	if a.Index < s.replayed.Index {
+		a = s.replayed
+	}
 	if a.Index == 0 {
 		return nil, nil
 	}
@@ -220,12 +211,10 @@ func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 	}}, nil
 }
 
-// snapshotSink receives a snapshot. A local snapshot has no bytes.
+// snapshotSink receives a snapshot.
 type snapshotSink struct {
-	store *snapshotStore
-	meta  raft.SnapshotMeta
-	// local means that Persist has made the state machine durable.
-	local  bool
+	store  *snapshotStore
+	meta   raft.SnapshotMeta
 	writer raftlog.SnapshotWriter
 	closed bool
 	// got is what writer has taken. failed says that it has refused something.
@@ -237,14 +226,9 @@ type snapshotSink struct {
 }
 
 // ID implements raft.SnapshotSink.
-func (s *snapshotSink) ID() string {
-	if s.local {
-		return currentID
-	}
-	return s.meta.ID
-}
+func (s *snapshotSink) ID() string { return s.meta.ID }
 
-// Write implements raft.SnapshotSink. Only a received snapshot has data.
+// Write implements raft.SnapshotSink.
 func (s *snapshotSink) Write(p []byte) (int, error) {
 	if s.writer == nil && s.broken == nil {
 		s.broken = s.store.kept.take()
@@ -261,8 +245,8 @@ func (s *snapshotSink) Write(p []byte) (int, error) {
 
 func (s *snapshotSink) write(p []byte) (int, error) {
 	if s.writer == nil {
-		if have := s.store.machine.Applied().Index; s.meta.Index < have {
-			return 0, fmt.Errorf("the leader's snapshot is at index %d, but this node has applied %d",
+		if have := s.store.due(); s.meta.Index < have {
+			return 0, fmt.Errorf("the leader's snapshot is at index %d, but this node has committed %d",
 				s.meta.Index, have)
 		}
 		writer, err := s.store.machine.ReceiveSnapshot()
@@ -294,11 +278,7 @@ func (s *snapshotSink) Close() error {
 		return nil
 	}
 	s.closed = true
-	switch {
-	case s.local:
-		s.store.metrics.snapshotsTaken.Inc()
-		return nil
-	case s.writer == nil:
+	if s.writer == nil {
 		s.keepBroken()
 		return fmt.Errorf("the received snapshot is empty")
 	}
@@ -357,9 +337,6 @@ func (s *snapshotStore) install() error {
 	if sink == nil {
 		return errors.New("no received snapshot was opened")
 	}
-	s.finishing <- struct{}{}
-	defer func() { <-s.finishing }()
-	s.restored = sink.meta.Index
 	have := s.machine.Applied()
 	if sink.meta.Index < have.Index {
 		return s.skip(sink, have)

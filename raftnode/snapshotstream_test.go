@@ -25,9 +25,9 @@ func TestStreamsHoldTheLogAndAreReleased(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.ApplyBatch([]*raft.Log{commandLog(9, 2, 2, "d")})
+	f.apply([]*raft.Log{commandLog(9, 2, 2, "d")})
 	now = now.Add(10 * time.Second)
-	f.ApplyBatch([]*raft.Log{commandLog(10, 2, 2, "e")})
+	f.apply([]*raft.Log{commandLog(10, 2, 2, "e")})
 	if got := f.retention.deletable(100); got != 4 {
 		t.Fatalf("deletable up to %d while a snapshot of 5 is being read, whose term the next entries need", got)
 	}

@@ -22,7 +22,7 @@ type followerMonitor struct {
 	peers   *surveyor
 	// sendsSnapshot reports whether a snapshot is being sent. The log of its receiver does not grow meanwhile.
 	sendsSnapshot func() bool
-	// waitsFor reports whether a member's next snapshot waits. That member reports the reason itself.
+	// waitsFor reports whether a member's next entries or snapshot wait. That member reports the reason itself.
 	waitsFor func(id string) bool
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -102,6 +103,8 @@ func (n *Node) Status(ctx context.Context) cluster.Status {
 		s.Members = append(s.Members, m)
 	}
 	s.Standby = n.IsStandby()
+	s.Warnings = slices.DeleteFunc(append(slowMembers(c, infos), n.leadership.slow.status(), n.brake.note()),
+		func(line string) bool { return line == "" })
 	if n.reads.HasCaughtUp() { // before that, its level may be that of an old entry
 		s.UpgradeHeld = n.cfg.Levels.heldBy(s.Members, infos)
 		s.NotServing = cmp.Or(s.NotServing, n.cfg.Levels.notServing(s.Members, infos))

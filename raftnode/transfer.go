@@ -3,11 +3,13 @@ package raftnode
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
@@ -86,7 +88,7 @@ func (l *leadership) transferTo(ctx context.Context, id string) (string, error) 
 	return l.awaitSuccessor(ctx)
 }
 
-// chooseSuccessor returns the voter id, or the one with the longest log if id is empty. The voter
+// chooseSuccessor returns the voter id, or the one that has applied the most if id is empty. The voter
 // must answer and keep up. Voters that refuse the log come last, drained ones before them, and
 // before those the ones that are short of disk space.
 func (l *leadership) chooseSuccessor(ctx context.Context, id string) (raft.Server, error) {
@@ -102,8 +104,8 @@ func (l *leadership) chooseSuccessor(ctx context.Context, id string) (raft.Serve
 	if best.ID == "" {
 		return best, fmt.Errorf("%w: no voter that could take over leadership answers", tidemark.ErrMemberNotReady)
 	}
-	// A leader that stops has nothing to lose by trying.
-	if behind != "" && !l.stopping.Load() {
+	// A leader that stops, or does not serve yet, has nothing to lose by trying.
+	if behind != "" && !l.stopping.Load() && l.isEstablished() {
 		return best, fmt.Errorf("%w: %s does not keep up: %s", tidemark.ErrMemberNotReady, best.ID, behind)
 	}
 	return best, nil
@@ -112,22 +114,67 @@ func (l *leadership) chooseSuccessor(ctx context.Context, id string) (raft.Serve
 // fittest returns the best successor among the voters that answer, and why it does not keep up. If id is not empty,
 // no other voter counts.
 func (l *leadership) fittest(ctx context.Context, c raft.Configuration, id string) (best raft.Server, behind string) {
+	if named, ok := membership.Find(c, id); ok {
+		c.Servers = []raft.Server{named} // a silent voter must not delay the survey
+	}
 	commit := l.raft.CommitIndex()
 	infos := l.peers.surveyVoters(ctx, c)
-	var longest uint64
+	var furthest uint64
 	var least int // the reluctance of best
 	for _, v := range membership.Voters(c) {
 		info, ok := infos[string(v.ID)]
-		if !ok || id != "" && string(v.ID) != id {
+		if !ok {
 			continue
 		}
 		why := whyBehindNow(&info, commit)
-		if r := l.reluctance(&info, why != ""); best.ID == "" || r < least || r == least && info.LastIndex > longest {
+		r := l.reluctance(&info, why != "")
+		if best.ID == "" || r < least || (r == least && info.AppliedIndex > furthest) {
 			best, behind = v, why
-			longest, least = info.LastIndex, r
+			furthest, least = info.AppliedIndex, r
 		}
 	}
 	return best, behind
+}
+
+// backlogPatience is how long a new leader works on its backlog before it looks for a voter without one, and
+// backlogPoll is how often it then asks.
+const (
+	backlogPatience = 100 * time.Millisecond
+	backlogPoll     = 25 * time.Millisecond
+)
+
+// yieldToApplied transfers leadership to a voter that applies the first command of this term before ctx ends. The
+// longest log must win an election, however much of it is left to apply. The successor has applied all but its own
+// no-op and first command, so leadership cannot go round.
+func (l *leadership) yieldToApplied(ctx context.Context, first uint64) {
+	if !pause.For(ctx, backlogPatience) || l.machine.Applied().Index+2 >= first {
+		return
+	}
+	var asking sync.WaitGroup
+	for _, v := range membership.Voters(l.members.configuration()) {
+		if string(v.ID) != l.cfg.NodeID {
+			asking.Go(func() { l.offer(ctx, v, first) })
+		}
+	}
+	asking.Wait()
+}
+
+// offer transfers leadership to a voter once that has applied the first command, a little later if it is reluctant. A
+// transfer that fails midway is followed by a new first command, which has its own offers.
+func (l *leadership) offer(ctx context.Context, v raft.Server, first uint64) {
+	term := l.raft.CurrentTerm()
+	for wait := time.Duration(0); pause.For(ctx, wait) && l.Leads(term); wait = backlogPoll {
+		info, err := l.peers.askInfo(ctx, string(v.ID), string(v.Address))
+		if err != nil || info.AppliedIndex < first {
+			continue
+		}
+		if !pause.For(ctx, time.Duration(l.reluctance(&info, false))*backlogPoll) || l.first.Load() != first {
+			return
+		}
+		if next, err := l.transferOnRequest(ctx, info.NodeID); err == nil {
+			l.logger.Info("transferred leadership, because this node has a backlog to apply", "leader", next)
+		}
+	}
 }
 
 // firstFit returns the first of some voters that answers and has no reluctance to lead, or "".
@@ -162,7 +209,7 @@ func (l *leadership) reluctance(info *peer.Info, behind bool) int {
 func (l *leadership) handOver(ctx context.Context, target raft.Server, term uint64) error {
 	// Each entry in flight takes a round trip, and asking for the log one or two. An entry also takes a sync of
 	// this node, and one that removes text up to two more.
-	syncs := time.Duration(3*l.cfg.MaxInFlightEntries) * l.appendTimes.SlowAppend()
+	syncs := time.Duration(3*l.cfg.MaxInFlightEntries) * l.delays.Delay()
 	ready, cancel := l.peers.clients.Within(ctx, l.cfg.ElectionTimeout+syncs, l.cfg.MaxInFlightEntries+2)
 	defer cancel()
 	if !l.proposer.Drained(ready.Done()) {

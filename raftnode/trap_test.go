@@ -207,7 +207,7 @@ func TestRaftConfig(t *testing.T) {
 	if rc.HeartbeatTimeout != 2*time.Second || rc.ElectionTimeout != rc.HeartbeatTimeout || rc.LeaderLeaseTimeout != rc.HeartbeatTimeout {
 		t.Errorf("timeouts are %s, %s, %s", rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout)
 	}
-	if rc.SnapshotInterval > 10*time.Second || rc.MaxAppendEntries*(512<<10) > 32<<20 {
-		t.Errorf("snapshots every %s, %d entries a message", rc.SnapshotInterval, rc.MaxAppendEntries)
+	if cfg.SnapshotInterval > 10*time.Second || rc.MaxAppendEntries*(512<<10) > 32<<20 {
+		t.Errorf("snapshots every %s, %d entries a message", cfg.SnapshotInterval, rc.MaxAppendEntries)
 	}
 }

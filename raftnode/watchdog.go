@@ -39,10 +39,9 @@ const checksPerWarning = 5
 // this work can hold.
 type watchdog struct {
 	*environment
-	// raft, applied and log are set by attach. applied returns the applied index without a lock.
-	raft    *raft.Raft
-	applied func() uint64
-	log     raft.LogStore
+	// raft and fsm are set before the watchdog's goroutines start.
+	raft *raft.Raft
+	fsm  *fsmAdapter
 
 	// every is the time between two checks. Each check without progress counts for that long.
 	every time.Duration
@@ -50,36 +49,22 @@ type watchdog struct {
 	// loop is a request to Raft's main loop, and receive a snapshot that is being received or
 	// installed.
 	loop, receive progress.Work
-	// unapplied is the index of an entry that was committed and not applied when searchUnapplied
-	// found it, and that the state machine receives. search holds the next span to look through.
-	unapplied atomic.Uint64
-	search    chan span
 	// current is nil while everything makes progress.
 	current atomic.Pointer[Standstill]
 }
-
-// span is a range of indexes, both inclusive.
-type span struct{ first, last uint64 }
 
 // checkInterval is the time between two checks of the watchdog.
 func (c *Config) checkInterval() time.Duration { return c.StandstillWarning / checksPerWarning }
 
 // newWatchdog returns a watchdog that can take the steps of received snapshots before Raft exists.
 func newWatchdog(env *environment) *watchdog {
-	w := &watchdog{environment: env, every: env.cfg.checkInterval(), search: make(chan span, 1)}
+	w := &watchdog{environment: env, every: env.cfg.checkInterval()}
 	meters := w.meters()
 	w.watch = progress.NewWatch(meters...)
 	for _, m := range meters {
 		w.metrics.standstill.WithLabelValues(m.Name).Set(0)
 	}
 	return w
-}
-
-// attach must be called before the watchdog's goroutines start.
-func (w *watchdog) attach(r *raft.Raft, applied func() uint64, log raft.LogStore) {
-	w.raft = r
-	w.applied = applied
-	w.log = log
 }
 
 // standstill returns a *Standstill, or nil while everything makes progress.
@@ -102,57 +87,18 @@ func (w *watchdog) meters() []progress.Meter {
 	}, w.cfg.Watched...)
 }
 
-// readApply reports whether the state machine still has to apply a committed entry. The commit
-// index may be that of a no-op, which never reaches the state machine, so searchUnapplied has to
-// find an entry that does.
+// readApply reports whether the state machine has a backlog.
 func (w *watchdog) readApply() (waiting bool, steps uint64) {
-	applied, committed := w.applied(), w.raft.CommitIndex()
-	found := w.unapplied.Load()
-	waiting = applied < found && found <= committed
-	if !waiting && applied < committed {
-		select {
-		case w.search <- span{applied + 1, committed}:
-		default:
-		}
-	}
-	return waiting, applied + w.cfg.Steps()
-}
-
-// searchUnapplied looks in the log for entries that the state machine receives. It has its own
-// goroutine because the log can hang.
-func (w *watchdog) searchUnapplied() {
-	for {
-		select {
-		case s := <-w.search:
-			if i, ok := unappliedIn(w.log, s); ok {
-				w.unapplied.Store(i)
-			}
-		case <-w.ctx.Done():
-			return
-		}
-	}
-}
-
-// unappliedIn returns the first entry of the span that the state machine receives.
-func unappliedIn(log raft.LogStore, s span) (index uint64, ok bool) {
-	var entry raft.Log
-	for i := s.first; i <= s.last; i++ {
-		if err := log.GetLog(i, &entry); err != nil {
-			return 0, false // a snapshot was installed past it, or the log store has ended the process
-		}
-		if entry.Type == raft.LogCommand || entry.Type == raft.LogConfiguration {
-			return i, true
-		}
-	}
-	return 0, false
+	applied := w.fsm.applied.Load()
+	return applied < w.fsm.due.Load(), applied + w.cfg.Steps()
 }
 
 // readLoop reports whether Raft's main loop has yet to answer. Anything that changes only if the
 // loop runs counts as progress. So does the work that the loop waits for: receiving a snapshot and
-// applying batches.
+// installing it.
 func (w *watchdog) readLoop() (owes bool, steps uint64) {
 	owes, steps = w.loop.Read()
-	return owes, steps + w.receive.Steps() + w.applied() + w.cfg.Steps() +
+	return owes, steps + w.receive.Steps() + w.fsm.applied.Load() + w.cfg.Steps() +
 		w.raft.CurrentTerm() + w.raft.LastIndex() + w.raft.CommitIndex()
 }
 

@@ -323,41 +323,6 @@ func testSlowSnapshotIsNoStandstill(t *testing.T) {
 	mustMove(t, away)
 }
 
-// Raft's own entries never reach the state machine. If they are committed and not applied, that is
-// no standstill, as on a leader that cannot commit its first command.
-func TestNoopIsNothingToApply(t *testing.T) { bubble.Run(t, testNoopIsNothingToApply) }
-
-func testNoopIsNothingToApply(t *testing.T) {
-	c := newCluster(t, logstore.WAL, 1, nil)
-	c.propose("a")
-	node := c.leader()
-	var noop, command uint64
-	var entry raft.Log
-	for i := node.logs.FirstIndex(); i <= node.logs.LastIndex(); i++ {
-		if err := node.logs.Log().GetLog(i, &entry); err != nil {
-			t.Fatal(err)
-		}
-		switch entry.Type {
-		case raft.LogNoop:
-			noop = i
-		case raft.LogCommand:
-			command = i
-		}
-	}
-	if noop == 0 || command <= noop {
-		t.Fatalf("the log has a no-op at %d and a command at %d", noop, command)
-	}
-	if i, ok := unappliedIn(node.logs.Log(), span{noop, noop}); ok {
-		t.Errorf("the no-op %d is to be applied", i)
-	}
-	if i, ok := unappliedIn(node.logs.Log(), span{noop, command}); !ok || i <= noop || i > command {
-		t.Errorf("to be applied is %d, %v", i, ok)
-	}
-	if _, ok := unappliedIn(node.logs.Log(), span{command + 1, command + 10}); ok {
-		t.Error("what is not there is to be applied")
-	}
-}
-
 // An idle node has nothing to do and does not stand still, even without a leader.
 func TestIdleNodeDoesNotStandStill(t *testing.T) { bubble.Run(t, testIdleNodeDoesNotStandStill) }
 

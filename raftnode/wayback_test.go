@@ -113,7 +113,7 @@ func (l firstAt) FirstIndex() uint64 { return l.first }
 func TestLogIsNotCutUnderAMemberThatGains(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		members := &memberView{applied: raft.Configuration{Servers: []raft.Server{{ID: "n1"}, {ID: "n2"}}}}
+		members := &memberView{logged: raft.Configuration{Servers: []raft.Server{{ID: "n1"}, {ID: "n2"}}}}
 		needs := &memberNeeds{environment: &environment{cfg: Config{NodeID: "n1"}}, members: members, logs: firstAt{first: 1}}
 		keep := newRetention(time.Second, 1)
 		keep.needed = needs.needed

@@ -38,7 +38,7 @@ func (s *Server) Status(ctx context.Context, req *tidemarkv1.StatusRequest) (*ti
 	s.addLookout(ctx, reply)
 	reply.StoreFormatVersion = s.options.StoreFormat
 	if s.options.Warnings != nil {
-		reply.Warnings = s.options.Warnings()
+		reply.Warnings = append(reply.Warnings, s.options.Warnings()...)
 	}
 	if saving != nil {
 		reply.SparingReason = saving.Error()
@@ -75,6 +75,7 @@ func toStatusResponse(status *cluster.Status) *tidemarkv1.StatusResponse {
 		ClusterTime:         timestamppb.New(status.ClusterTime),
 		Standby:             status.Standby,
 		UpgradeHeldReason:   status.UpgradeHeld,
+		Warnings:            status.Warnings,
 	}
 	if status.ClockDoubt != nil {
 		reply.RetentionHeldReason = status.ClockDoubt.Error()

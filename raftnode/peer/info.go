@@ -24,6 +24,8 @@ func (i *Info) toProto() *peerpb.InfoResponse {
 		ReceivesSnapshot: i.ReceivesSnapshot, SnapshotBytes: i.SnapshotBytes, SnapshotSum: i.SnapshotSum,
 		RefusesSnapshot: i.RefusesSnapshot, PostponedSnapshots: i.PostponedSnapshots,
 		StalenessNanos: int64(i.Staleness), Behind: new(i.Behind),
+		BacklogBytes: i.BacklogBytes, BacklogLimit: i.BacklogLimit,
+		DelayNanos: int64(i.Delay), DistanceNanos: int64(i.Distance),
 	}
 	if t := i.Transfer; t != (Transfer{}) {
 		r.Transfer = &peerpb.Transfer{
@@ -50,6 +52,8 @@ func infoOf(r *peerpb.InfoResponse) Info {
 		ReceivesSnapshot: r.GetReceivesSnapshot(), SnapshotBytes: r.GetSnapshotBytes(), SnapshotSum: r.GetSnapshotSum(),
 		RefusesSnapshot: r.GetRefusesSnapshot(), PostponedSnapshots: r.GetPostponedSnapshots(),
 		Behind: r.GetBehind(), Staleness: time.Duration(r.GetStalenessNanos()),
+		BacklogBytes: r.GetBacklogBytes(), BacklogLimit: r.GetBacklogLimit(),
+		Delay: time.Duration(r.GetDelayNanos()), Distance: time.Duration(r.GetDistanceNanos()),
 	}
 	if t := r.GetTransfer(); t != nil {
 		i.Transfer = Transfer{

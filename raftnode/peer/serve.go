@@ -230,7 +230,7 @@ func (s *session) admit(command any) error {
 	case *raft.AppendEntriesRequest:
 		c.LeaderCommitIndex = provenCommit(c)
 		if !isHeartbeat(c) {
-			s.t.cfg.BeforeAppend(c, s.t.done)
+			s.t.cfg.BeforeAppend(c)
 		}
 	case *raft.RequestVoteRequest:
 		c.ID = []byte(s.t.cfg.CandidateID(string(c.ID)))

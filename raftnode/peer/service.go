@@ -156,6 +156,12 @@ type Info struct {
 	Behind string
 	// Staleness is how old its data may be; 0 if that is unknown.
 	Staleness time.Duration
+	// BacklogBytes is the size of the committed entries that it has not applied. From BacklogLimit on it wants no more
+	// log; 0 means no limit.
+	BacklogBytes, BacklogLimit uint64
+	// Delay is the time that it adds to an answer; 0 if that is unknown. Distance is the round trip in which it reaches
+	// a majority that needs no other leader.
+	Delay, Distance time.Duration
 }
 
 // Member is one server of a configuration.

@@ -59,8 +59,8 @@ type TransportConfig struct {
 	// continues a sentence that begins with the member's id. Heartbeats do not count.
 	OnReplicated func(id string, term uint64, err error)
 	// BeforeAppend, if not nil, is called before a valid AppendEntries reaches Raft's main loop, and
-	// may change it. Heartbeats do not pass it. It may block until closed is closed.
-	BeforeAppend func(request *raft.AppendEntriesRequest, closed <-chan struct{})
+	// may change it. Heartbeats do not pass it.
+	BeforeAppend func(request *raft.AppendEntriesRequest)
 	// CandidateID, if not nil, returns the id under which Raft sees a request for a vote or a pre-vote.
 	// Raft only looks the id up in its configuration; it gives the vote to the sender's address.
 	CandidateID func(id string) string
@@ -106,7 +106,7 @@ func (c TransportConfig) withDefaults() TransportConfig {
 		c.OnReplicated = func(string, uint64, error) {}
 	}
 	if c.BeforeAppend == nil {
-		c.BeforeAppend = func(*raft.AppendEntriesRequest, <-chan struct{}) {}
+		c.BeforeAppend = func(*raft.AppendEntriesRequest) {}
 	}
 	if c.CandidateID == nil {
 		c.CandidateID = func(id string) string { return id }

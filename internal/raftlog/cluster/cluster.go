@@ -94,4 +94,6 @@ type Status struct {
 	Standby bool
 	// UpgradeHeld says which members keep the cluster below this node's feature level; empty if none does.
 	UpgradeHeld string
+	// Warnings name the members that are slow, and what this node does about that.
+	Warnings []string
 }

@@ -14,13 +14,28 @@ type Result struct {
 	Results []any
 	// Void means that the fence has voided the entry; see entry.go.
 	Void bool
-	// Halted means that this node did not apply the entry. It is committed, and will be applied when
-	// the node starts again.
+	// Halted means that the entry is committed, but that this node will not know its results: it stops, or a
+	// snapshot has overtaken the entry.
 	Halted bool
+	// Later, if not nil, gets the result once the entry is applied. The other fields then mean nothing.
+	Later <-chan Result
 	// History is the history of the state after this entry or a later one.
 	History tidemark.History
 	// Began and Ended are the times of the state machine's batch.
 	Began, Ended tidemark.Time
+}
+
+// Await returns the result of the applied entry, or a halted one if abandoned is closed first.
+func (r Result) Await(abandoned <-chan struct{}) Result {
+	if r.Later == nil {
+		return r
+	}
+	select {
+	case r = <-r.Later:
+		return r
+	case <-abandoned:
+		return Result{Halted: true}
+	}
 }
 
 // Executed reports whether the state machine has executed the entry as it was proposed.

@@ -22,6 +22,8 @@ type Config struct {
 	Apply func(raft.Log) raft.ApplyFuture
 	// Stalled, if not nil, returns why no command can commit now. New ones are refused with that error.
 	Stalled func() error
+	// Share, if not nil, returns the part of the time in which entries may be in flight, above 0 and up to 1.
+	Share func() float64
 	// Now returns the time to stamp an entry with.
 	Now func() time.Time
 	// Barrier returns when this node has applied every write that was acknowledged before the call. Rehearse needs it.
@@ -60,6 +62,7 @@ type Proposer struct {
 	encode   func([]byte, time.Time, [][]byte) []byte
 	clock    func() time.Time
 	stalled  func() error
+	share    func() float64
 	maxBytes int
 	maxCount int
 	metrics  Metrics
@@ -122,6 +125,7 @@ func New(cfg Config) *Proposer {
 		encode:    cfg.AppendEntry,
 		clock:     cfg.Now,
 		stalled:   cfg.Stalled,
+		share:     cfg.Share,
 		maxBytes:  cfg.MaxQueuedBytes,
 		maxCount:  cfg.MaxQueuedCommands,
 		metrics:   cfg.Metrics,
@@ -304,9 +308,13 @@ func (p *Proposer) take(now time.Time) (e entry, term uint64, wait time.Duration
 func (p *Proposer) reap() {
 	defer p.wg.Done()
 	for f := range p.flights {
+		var answer Result
 		err := Await(f.future, p.abandoned)
+		if err == nil {
+			answer = f.future.Response().(Result).Await(p.abandoned)
+		}
 		p.completed(f)
-		p.settle(f, err)
+		p.settle(f, answer, err)
 		p.release(&f.entry)
 	}
 }
@@ -321,20 +329,20 @@ func (p *Proposer) completed(f flight) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
+	if p.share != nil {
+		p.company.rest(now, f.sent, p.share())
+	}
 	p.company.entryCompleted(now, now.Sub(f.sent), f.commands, p.queue.commands)
 }
 
-func (p *Proposer) settle(f flight, err error) {
-	var answer Result
-	if err == nil {
-		switch answer = f.future.Response().(Result); {
-		case answer.Void:
-			err = errFenced
-		case answer.Halted:
-			err = Outcome(raft.ErrRaftShutdown)
-		}
-	} else {
+func (p *Proposer) settle(f flight, answer Result, err error) {
+	switch {
+	case err != nil:
 		err = Outcome(err)
+	case answer.Void:
+		err = errFenced
+	case answer.Halted:
+		err = Outcome(raft.ErrRaftShutdown)
 	}
 	err = p.plantedRefusal(err)
 	p.metrics.observeProposal(f.commands, time.Since(f.sent), err)

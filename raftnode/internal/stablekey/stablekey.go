@@ -3,3 +3,6 @@ package stablekey
 
 // LastRemoval is the index of the last committed entry that removes text or access.
 const LastRemoval = "tidemark.LastRemoval"
+
+// LastDeparture is the index of the last change of the members whose leavers the node has forgotten.
+const LastDeparture = "tidemark.LastDeparture"

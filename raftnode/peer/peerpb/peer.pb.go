@@ -1027,8 +1027,15 @@ type InfoResponse struct {
 	RefusesSnapshot bool `protobuf:"varint,25,opt,name=refuses_snapshot,json=refusesSnapshot,proto3" json:"refuses_snapshot,omitempty"`
 	// Why this leader sends a member no snapshot for now, by the member's id.
 	PostponedSnapshots map[string]string `protobuf:"bytes,26,rep,name=postponed_snapshots,json=postponedSnapshots,proto3" json:"postponed_snapshots,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// The size of the committed entries that it has not applied, and the size from which it wants no more log.
+	BacklogBytes uint64 `protobuf:"varint,27,opt,name=backlog_bytes,json=backlogBytes,proto3" json:"backlog_bytes,omitempty"`
+	BacklogLimit uint64 `protobuf:"varint,28,opt,name=backlog_limit,json=backlogLimit,proto3" json:"backlog_limit,omitempty"`
+	// The time that it adds to an answer; 0 if that is unknown.
+	DelayNanos int64 `protobuf:"varint,29,opt,name=delay_nanos,json=delayNanos,proto3" json:"delay_nanos,omitempty"`
+	// The round trip in which it reaches a majority that needs no other leader.
+	DistanceNanos int64 `protobuf:"varint,30,opt,name=distance_nanos,json=distanceNanos,proto3" json:"distance_nanos,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InfoResponse) Reset() {
@@ -1243,6 +1250,34 @@ func (x *InfoResponse) GetPostponedSnapshots() map[string]string {
 	return nil
 }
 
+func (x *InfoResponse) GetBacklogBytes() uint64 {
+	if x != nil {
+		return x.BacklogBytes
+	}
+	return 0
+}
+
+func (x *InfoResponse) GetBacklogLimit() uint64 {
+	if x != nil {
+		return x.BacklogLimit
+	}
+	return 0
+}
+
+func (x *InfoResponse) GetDelayNanos() int64 {
+	if x != nil {
+		return x.DelayNanos
+	}
+	return 0
+}
+
+func (x *InfoResponse) GetDistanceNanos() int64 {
+	if x != nil {
+		return x.DistanceNanos
+	}
+	return 0
+}
+
 // Transfer is the progress of a snapshot.
 type Transfer struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
@@ -1368,7 +1403,7 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12!\n" +
 	"\fraft_address\x18\x02 \x01(\tR\vraftAddress\x12\x14\n" +
 	"\x05voter\x18\x03 \x01(\bR\x05voter\x12 \n" +
-	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xb0\b\n" +
+	"\vincarnation\x18\x04 \x01(\tR\vincarnation\"\xc2\t\n" +
 	"\fInfoResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12%\n" +
 	"\x0eclient_address\x18\x02 \x01(\tR\rclientAddress\x12!\n" +
@@ -1397,7 +1432,12 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"\btransfer\x18\x17 \x01(\v2\x1a.tidemark.peer.v1.TransferR\btransfer\x12\x18\n" +
 	"\astandby\x18\x18 \x01(\bR\astandby\x12)\n" +
 	"\x10refuses_snapshot\x18\x19 \x01(\bR\x0frefusesSnapshot\x12g\n" +
-	"\x13postponed_snapshots\x18\x1a \x03(\v26.tidemark.peer.v1.InfoResponse.PostponedSnapshotsEntryR\x12postponedSnapshots\x1aE\n" +
+	"\x13postponed_snapshots\x18\x1a \x03(\v26.tidemark.peer.v1.InfoResponse.PostponedSnapshotsEntryR\x12postponedSnapshots\x12#\n" +
+	"\rbacklog_bytes\x18\x1b \x01(\x04R\fbacklogBytes\x12#\n" +
+	"\rbacklog_limit\x18\x1c \x01(\x04R\fbacklogLimit\x12\x1f\n" +
+	"\vdelay_nanos\x18\x1d \x01(\x03R\n" +
+	"delayNanos\x12%\n" +
+	"\x0edistance_nanos\x18\x1e \x01(\x03R\rdistanceNanos\x1aE\n" +
 	"\x17PostponedSnapshotsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\t\n" +

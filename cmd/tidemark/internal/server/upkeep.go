@@ -58,8 +58,5 @@ func (u *upkeep) warnings() []string {
 		warnings = append(warnings, fmt.Sprintf("text that was removed %v ago is not erased yet; --erase-within is %v",
 			age.Round(time.Second), u.cfg.eraseWithin()))
 	}
-	if slow := u.parts.Raft.SlowDisk(); slow != "" {
-		warnings = append(warnings, slow)
-	}
 	return append(warnings, archiveCollector{u.parts.Archive}.warnings()...)
 }

@@ -146,10 +146,14 @@ func statusRows(t *kit.Table, replies []*tidemarkv1.StatusResponse) {
 	memberRows(t, best.GetMembers())
 	alarms := slices.Concat(catchUpNotes(best.GetMembers()), jobRows(t, best), clockAlarms(best),
 		lookoutRows(t, best, replies))
+	warners := map[string][]string{}
 	for _, r := range replies {
 		for _, warning := range r.GetWarnings() {
-			alarms = append(alarms, r.GetNodeId()+": "+warning)
+			warners[warning] = append(warners[warning], r.GetNodeId())
 		}
+	}
+	for _, warning := range slices.Sorted(maps.Keys(warners)) {
+		alarms = append(alarms, strings.Join(warners[warning], ", ")+": "+warning)
 	}
 	if len(alarms) > 0 {
 		t.Row("")
