@@ -154,7 +154,7 @@ type Config struct {
 	// PeerTimeout limits one request to a peer, beside the measured round trips.
 	PeerTimeout time.Duration
 	// ProbeInterval is how often the node measures the staleness of its data. It is the resolution
-	// of Staleness. Keep it below a fifth of HeartbeatTimeout, or an idle node's Staleness is not always 0.
+	// of Staleness.
 	ProbeInterval time.Duration
 
 	// StandstillWarning is how long work may wait without progress before the node reports a

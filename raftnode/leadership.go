@@ -50,11 +50,6 @@ func (l *leadership) Leads(term uint64) bool {
 	return l.raft.State() == raft.Leader && l.raft.CurrentTerm() == term
 }
 
-// Keeps reports whether this node leads in term, and has neither resigned nor told another one to start an election.
-func (l *leadership) Keeps(term uint64) bool {
-	return l.Leads(term) && !l.hasResigned(term) && l.handedOver.Load() != term
-}
-
 // isEstablished reports whether this node has applied an entry of its term, and so all that it has inherited.
 func (l *leadership) isEstablished() bool { return l.machine.Applied().Term == l.raft.CurrentTerm() }
 

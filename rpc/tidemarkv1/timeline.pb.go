@@ -1618,7 +1618,7 @@ type ReadResponse struct {
 	Timeline     *Timeline `protobuf:"bytes,6,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	Position     []byte    `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
 	AppliedIndex uint64    `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// How long ago this node last heard from a leader; 0 on the leader and for linearizable reads.
+	// The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads.
 	StalenessMillis uint64 `protobuf:"varint,9,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
 	// Of ReadRequest.reader: what is before it was left out. 0 if there is none.
 	FloorSeqId uint64 `protobuf:"varint,10,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
@@ -1970,7 +1970,7 @@ type TailResponse struct {
 	// A session read at this position sees all messages that were sent so far.
 	Position     []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	AppliedIndex uint64 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// How long ago this node last heard from a leader; 0 on the leader. A node that is cut
+	// This node has every write that was acknowledged longer ago than this. A node that is cut
 	// off delivers nothing new: turn to another one.
 	StalenessMillis uint64   `protobuf:"varint,4,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
 	History         *History `protobuf:"bytes,5,opt,name=history,proto3" json:"history,omitempty"`
@@ -2717,7 +2717,7 @@ type SyncResponse struct {
 	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	Position      []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
 	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// How long ago this node last heard from a leader; 0 on the leader and for linearizable reads.
+	// The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads.
 	StalenessMillis uint64   `protobuf:"varint,6,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
 	History         *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
 	// Only with partial_success: the acks that failed, as far as half of max_bytes allows, and how many
@@ -5670,7 +5670,7 @@ type ChangesResponse struct {
 	// Everything that this node has was delivered.
 	CaughtUp     bool   `protobuf:"varint,3,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
 	AppliedIndex uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// How long ago this node last heard from a leader; 0 on the leader. A node that is cut
+	// This node has every write that was acknowledged longer ago than this. A node that is cut
 	// off delivers nothing new: turn to another one.
 	StalenessMillis uint64   `protobuf:"varint,5,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
 	History         *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
@@ -13478,8 +13478,8 @@ func (x *Consistency_Session) GetPosition() []byte {
 
 type Consistency_Local struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// If given, the read fails with STALE when this node last heard from a
-	// leader longer ago than that many milliseconds.
+	// If given, the read fails with STALE when its staleness would exceed
+	// that many milliseconds. A leader then asks a majority first.
 	MaxStalenessMillis *uint64 `protobuf:"varint,1,opt,name=max_staleness_millis,json=maxStalenessMillis,proto3,oneof" json:"max_staleness_millis,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache

@@ -478,11 +478,8 @@ func (*TermRequest) Descriptor() ([]byte, []int) {
 }
 
 type TermResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Term  uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
-	// The time since the node last heard the leader of that term. Absent if it knows no leader, or would elect another
-	// one.
-	HeardNanos    *uint64 `protobuf:"varint,2,opt,name=heard_nanos,json=heardNanos,proto3,oneof" json:"heard_nanos,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -520,13 +517,6 @@ func (*TermResponse) Descriptor() ([]byte, []int) {
 func (x *TermResponse) GetTerm() uint64 {
 	if x != nil {
 		return x.Term
-	}
-	return 0
-}
-
-func (x *TermResponse) GetHeardNanos() uint64 {
-	if x != nil && x.HeardNanos != nil {
-		return *x.HeardNanos
 	}
 	return 0
 }
@@ -1371,12 +1361,9 @@ const file_raftnode_peer_peerpb_peer_proto_rawDesc = "" +
 	"wall_nanos\x18\x01 \x01(\x10R\twallNanos\x12(\n" +
 	"\rcluster_nanos\x18\x02 \x01(\x10H\x00R\fclusterNanos\x88\x01\x01B\x10\n" +
 	"\x0e_cluster_nanos\"\r\n" +
-	"\vTermRequest\"X\n" +
+	"\vTermRequest\"5\n" +
 	"\fTermResponse\x12\x12\n" +
-	"\x04term\x18\x01 \x01(\x04R\x04term\x12$\n" +
-	"\vheard_nanos\x18\x02 \x01(\x04H\x00R\n" +
-	"heardNanos\x88\x01\x01B\x0e\n" +
-	"\f_heard_nanos\"?\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04termJ\x04\b\x02\x10\x03R\vheard_nanos\"?\n" +
 	"\x10ReadIndexRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\"=\n" +
@@ -1530,7 +1517,6 @@ func file_raftnode_peer_peerpb_peer_proto_init() {
 		return
 	}
 	file_raftnode_peer_peerpb_peer_proto_msgTypes[7].OneofWrappers = []any{}
-	file_raftnode_peer_peerpb_peer_proto_msgTypes[9].OneofWrappers = []any{}
 	file_raftnode_peer_peerpb_peer_proto_msgTypes[18].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
