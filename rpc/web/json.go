@@ -1,8 +1,6 @@
 package web
 
 import (
-	"bytes"
-	"encoding/json"
 	"net/http"
 	"strconv"
 	"strings"
@@ -12,22 +10,14 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/requests"
+	"tidemark/internal/api/wirejson"
 )
 
 const jsonType = "application/json"
 
 // ToJSON returns a message on one line. Fields have the names of the .proto files, as on the command line, and are
 // there even if they are zero. 64-bit numbers are strings.
-func ToJSON(m proto.Message) ([]byte, error) {
-	encoded, err := protojson.MarshalOptions{UseProtoNames: true, EmitDefaultValues: true}.Marshal(m)
-	if err != nil {
-		return nil, err
-	}
-	// protojson adds spaces that differ from build to build, which would change an ETag.
-	compact := bytes.NewBuffer(make([]byte, 0, len(encoded)+1))
-	err = json.Compact(compact, encoded)
-	return compact.Bytes(), err
-}
+func ToJSON(m proto.Message) ([]byte, error) { return wirejson.Marshal(m) }
 
 // FromJSON decodes a request. It refuses unknown fields, as the API does. Its error wraps tidemark.ErrInvalid.
 func FromJSON(body []byte, m proto.Message) error {
