@@ -293,12 +293,15 @@ func parseHash(field, text string, hash []byte) error {
 
 // AppendLine appends the record and a line feed to b.
 func (r *Record) AppendLine(b []byte) ([]byte, error) {
-	buffer := bytes.NewBuffer(b)
-	encoder := json.NewEncoder(buffer)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(r); err != nil {
-		return b, fmt.Errorf("encode message %s of %s: %w", r.MessageID, r.Timeline, err)
+	line, done := r.appendPlain(b)
+	if !done {
+		buffer := bytes.NewBuffer(b)
+		encoder := json.NewEncoder(buffer)
+		encoder.SetEscapeHTML(false)
+		if err := encoder.Encode(r); err != nil {
+			return b, fmt.Errorf("encode message %s of %s: %w", r.MessageID, r.Timeline, err)
+		}
+		line = buffer.Bytes()
 	}
-	line := buffer.Bytes()
 	return append(line[:len(b)], EscapeControls(line[len(b):])...), nil
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"sync"
 	"time"
 
 	"tidemark"
@@ -21,14 +23,19 @@ type Export struct {
 	// Total, if not nil, is called with the number of messages to export.
 	Total func(messages uint64)
 	// Read, if not nil, is called after each message that was read. Written, if not nil, is called
-	// with each chunk that is written after the last message of a timeline was read.
+	// with each chunk that is written after the last message of a timeline was read. Their calls never overlap.
 	Read, Written func()
+}
 
-	// roots has those of the current timeline's threads, if Dialogs is set.
+// timelineExport collects the lines of one timeline.
+type timelineExport struct {
+	*Export
+	// settings and members are those of the conversation, after its lines.
+	settings tidemark.Conversation
+	members  userSet
+	// roots has those of the threads, and users those whose blocks are to be exported, if Dialogs is set.
 	roots map[tidemark.SeqID]bool
-	// users has those whose blocks are to be exported, if Dialogs is set.
-	users       map[tidemark.Principal]bool
-	triedBlocks bool
+	users userSet
 }
 
 // Exported is the result of an export.
@@ -64,58 +71,99 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	if err != nil {
 		return summary, err
 	}
-	var damaged []tidemark.TimelineID
-	var damage error
-	var lines spool
-	defer func() { err = errors.Join(err, lines.close()) }()
-	for _, head := range heads {
-		e.roots = map[tidemark.SeqID]bool{}
-		n, first, err := e.timeline(ctx, c, &lines, head)
+	var turn sync.Mutex
+	run := exporting{Export: *e, c: c, w: w, users: userSet{}}
+	run.Read, run.Written = inTurn(&turn, e.Read), inTurn(&turn, e.Written)
+	err = runParts(ctx, func(yield func(exportPart, uint64) bool) {
+		const lineBytes = 256 // beside the content
+		for _, head := range heads {
+			size := head.Bytes + lineBytes*(uint64(head.Last+1-head.First)+2*head.Participants)
+			if !yield(run.partOf(head), size) {
+				return
+			}
+		}
+	})
+	if err == nil {
+		err = run.blocks(ctx)
+	}
+	if err != nil {
+		return run.summary, err
+	}
+	run.summary.Elapsed, run.summary.Damaged = time.Since(begin), run.damaged
+	return run.summary, run.damage
+}
+
+// inTurn returns a function that calls f, if that is not nil, under a lock.
+func inTurn(turn *sync.Mutex, f func()) func() {
+	return func() {
+		if f != nil {
+			turn.Lock()
+			defer turn.Unlock()
+			f()
+		}
+	}
+}
+
+// exporting is one run of an Export. Only the finish of a part changes it.
+type exporting struct {
+	Export
+	c       *client.Client
+	w       *exchange.Writer
+	summary Exported
+	damaged []tidemark.TimelineID
+	damage  error
+	// users has those whose blocks are to be exported.
+	users       userSet
+	triedBlocks bool
+}
+
+// partOf returns the part that exports a timeline.
+func (r *exporting) partOf(head client.Timeline) exportPart {
+	return func(ctx context.Context, lines *spool) func() error {
+		e := timelineExport{Export: &r.Export, members: userSet{}, roots: map[tidemark.SeqID]bool{}, users: userSet{}}
+		n, first, err := e.timeline(ctx, r.c, lines, head)
 		participants, dialogs := 0, 0
 		if err == nil {
-			participants, err = e.participants(ctx, c, &lines, head)
+			participants, err = e.participants(ctx, r.c, lines, head)
 		}
 		if err == nil {
-			err = exportTimer(&lines, &head)
+			err = exportTimer(lines, &head)
 		}
 		if err == nil {
-			dialogs, err = e.state(ctx, c, &lines, head)
+			dialogs, err = e.state(ctx, r.c, lines, head)
 		}
-		if err == nil {
-			summary.Dialogs += dialogs
-		}
-		switch {
-		case errors.Is(err, tidemark.ErrTimelineNotFound):
-			summary.Deleted = append(summary.Deleted, head.ID)
-			n, participants, err = 0, 0, lines.clear()
-		case errors.Is(err, tidemark.ErrArchiveDamaged):
-			damaged = append(damaged, head.ID)
-			damage = errors.Join(damage, fmt.Errorf("timeline %q is left out: %w", head.ID, err))
-			n, participants = 0, 0
-			err = lines.clear()
-		case first > head.First:
-			summary.Trimmed = append(summary.Trimmed, Beginning{head.ID, first})
-		}
-		if err == nil {
-			err = lines.moveTo(w, e.Written)
-		}
-		summary.Messages += n
-		summary.Participants += participants
-		if err != nil {
-			return summary, fmt.Errorf("export timeline %q: %w", head.ID, err)
+		return func() error {
+			maps.Copy(r.users, e.users)
+			switch {
+			case errors.Is(err, tidemark.ErrTimelineNotFound):
+				r.summary.Deleted = append(r.summary.Deleted, head.ID)
+				return nil
+			case errors.Is(err, tidemark.ErrArchiveDamaged):
+				r.damaged = append(r.damaged, head.ID)
+				r.damage = errors.Join(r.damage, fmt.Errorf("timeline %q is left out: %w", head.ID, err))
+				return nil
+			case first > head.First:
+				r.summary.Trimmed = append(r.summary.Trimmed, Beginning{head.ID, first})
+			}
+			if err == nil {
+				err = r.tryBlocks(ctx)
+			}
+			if err == nil {
+				err = lines.moveTo(r.w, r.Written)
+			}
+			if err != nil {
+				return fmt.Errorf("export timeline %q: %w", head.ID, err)
+			}
+			r.summary.Messages += n
+			r.summary.Participants += participants
+			r.summary.Dialogs += dialogs
+			return nil
 		}
 	}
-	if err := e.blocks(ctx, c, w); err != nil {
-		return summary, err
-	}
-	summary.Elapsed = time.Since(begin)
-	summary.Damaged = damaged
-	return summary, damage
 }
 
 // begin lists the timelines.
 func (e *Export) begin(ctx context.Context, c *client.Client) (heads []client.Timeline, err error) {
-	e.users = map[tidemark.Principal]bool{}
 	var total uint64
 	for head, err := range c.Timelines(ctx, e.Prefix) {
 		if err != nil {
@@ -133,7 +181,7 @@ func (e *Export) begin(ctx context.Context, c *client.Client) (heads []client.Ti
 // timeline collects the lines of one timeline, and returns the number of messages and the first
 // one. If messages are trimmed before it has read them, it starts over with the first one that is
 // left. If none is left, one line says where the timeline ends.
-func (e *Export) timeline(
+func (e *timelineExport) timeline(
 	ctx context.Context, c *client.Client, lines *spool, head client.Timeline,
 ) (n int, first tidemark.SeqID, err error) {
 	for head.First <= head.Last {
@@ -171,12 +219,11 @@ func (e *Export) timeline(
 
 // messages collects the lines from the head's first message to its last. It stops at the first
 // missing message, and returns its SeqID.
-func (e *Export) messages(
+func (e *timelineExport) messages(
 	ctx context.Context, c *client.Client, lines *spool, head client.Timeline,
 ) (n int, missing tidemark.SeqID, err error) {
 	chain := verify.NewChainAt(head.ID, head.First, head.TrimmedDigest)
-	// The session has seen the head, so it sees all messages up to it.
-	for message, err := range c.Messages(ctx, head.ID, client.Session()) {
+	for message, err := range messagesOf(ctx, c, &head) {
 		if err != nil {
 			return n, 0, err
 		}
@@ -186,10 +233,10 @@ func (e *Export) messages(
 		if message.SeqID > head.Last {
 			break
 		}
-		if err := chain.Add(&message); err != nil {
+		if err := chain.Add(message); err != nil {
 			return n, 0, err
 		}
-		words, err := Words(&message)
+		words, err := Words(message)
 		if err != nil {
 			return n, 0, err
 		}
@@ -204,7 +251,7 @@ func (e *Export) messages(
 		if message.Thread == root {
 			record.ThreadSeqID = 0
 		}
-		record.Silent = message.Silent && isRedacted(&message)
+		record.Silent = message.Silent && isRedacted(message)
 		// The file lacks the entry by which the counts go. Without the flag, the importing cluster adds its own.
 		if r := record.Revision; r != nil && tidemark.SeqID(r.SeqID) > head.Last {
 			r.Expired = false
@@ -216,9 +263,7 @@ func (e *Export) messages(
 			return n, 0, err
 		}
 		n++
-		if e.Read != nil {
-			e.Read()
-		}
+		e.Read()
 	}
 	if chain.Last() < head.Last {
 		return n, chain.Last() + 1, nil

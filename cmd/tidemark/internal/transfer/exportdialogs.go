@@ -14,7 +14,7 @@ import (
 )
 
 // dialogs collects the lines of a timeline's dialogs, as they are now, and returns the number of their users.
-func (e *Export) dialogs(
+func (e *timelineExport) dialogs(
 	ctx context.Context, c *client.Client, lines *spool, head client.Timeline, users []tidemark.Principal,
 ) (n int, err error) {
 	// These come first, since a floor that rises would end the marked_unread of a user who has joined again.
@@ -23,7 +23,7 @@ func (e *Export) dialogs(
 	}
 	roots := slices.Sorted(maps.Keys(e.roots))
 	for _, user := range users {
-		dialog, err := FindDialog(ctx, c, user, head.ID)
+		dialog, err := FindDialog(ctx, c, user, head.ID, client.Session())
 		if err == nil && dialog != nil {
 			threads := markedThreads(ctx, c, user, head.ID, roots)
 			if dialog.Threads != nil {
@@ -35,9 +35,7 @@ func (e *Export) dialogs(
 		if err != nil {
 			return n, fmt.Errorf("the dialog of %s: %w", user, err)
 		}
-		if e.Written != nil {
-			e.Written()
-		}
+		e.Written()
 	}
 	return n, nil
 }
@@ -62,9 +60,10 @@ func exportKeptDeletions(ctx context.Context, c *client.Client, lines *spool, he
 
 // FindDialog returns a user's dialog in a timeline, also a hidden one, or nil if the caller sees none.
 func FindDialog(
-	ctx context.Context, c *client.Client, user tidemark.Principal, id tidemark.TimelineID,
+	ctx context.Context, c *client.Client, user tidemark.Principal, id tidemark.TimelineID, opts ...client.DialogOption,
 ) (*client.Dialog, error) {
-	for dialog, err := range c.Dialogs(ctx, user, client.DialogPrefix(string(id)), client.HiddenDialogs()) {
+	opts = append(opts, client.DialogPrefix(string(id)), client.HiddenDialogs())
+	for dialog, err := range c.Dialogs(ctx, user, opts...) {
 		if err != nil {
 			return nil, err
 		}

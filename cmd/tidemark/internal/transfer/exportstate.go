@@ -16,15 +16,15 @@ import (
 const importPrefix = "tidemark.import."
 
 // state collects what follows the participants of a timeline, as it is now, and returns the number of dialogs.
-func (e *Export) state(ctx context.Context, c *client.Client, lines *spool, head client.Timeline) (int, error) {
+func (e *timelineExport) state(
+	ctx context.Context, c *client.Client, lines *spool, head client.Timeline,
+) (int, error) {
 	if !e.Dialogs || head.ID.Reserved() {
 		return 0, nil
 	}
 	if !head.ID.HasDialogs() {
 		owner := strings.Split(string(head.ID), "/")[1] // of an inbox, or of settings
-		if err := e.noteUser(ctx, c, tidemark.Principal(owner)); err != nil {
-			return 0, err
-		}
+		e.users[tidemark.Principal(owner)] = true
 	}
 	if strings.HasPrefix(string(head.ID), tidemark.InboxPrefix) {
 		return 0, nil
@@ -37,22 +37,16 @@ func (e *Export) state(ctx context.Context, c *client.Client, lines *spool, head
 		return 0, fmt.Errorf("%w: its dialogs, cursors and recipients need the verbs %v",
 			tidemark.ErrPermissionDenied, needed&^verbs)
 	}
-	participants, err := participantsOf(ctx, c, head.ID)
-	if err != nil {
+	if err := e.exportOwnState(ctx, c, lines, &head); err != nil {
 		return 0, err
 	}
-	if err := e.exportOwnState(ctx, c, lines, &head, participants); err != nil {
-		return 0, err
-	}
-	users, err := exportCursors(ctx, c, lines, &head, participants)
+	users, err := exportCursors(ctx, c, lines, &head, e.members)
 	if err != nil || !head.ID.HasDialogs() {
 		return 0, err
 	}
 	for _, user := range users {
-		if participants[user] || e.Prefix == "" {
-			if err := e.noteUser(ctx, c, user); err != nil {
-				return 0, err
-			}
+		if e.members[user] || e.Prefix == "" {
+			e.users[user] = true
 		}
 	}
 	return e.dialogs(ctx, c, lines, head, users)
@@ -76,7 +70,7 @@ func participantsOf(ctx context.Context, c *client.Client, id tidemark.TimelineI
 
 // ownState returns the attributes that belong into a line, and the recipients that are not there for participants.
 func ownState(
-	ctx context.Context, c *client.Client, head *client.Timeline, participants userSet,
+	ctx context.Context, c *client.Client, head *client.Timeline, participants userSet, withoutFanOut bool,
 ) (state exchange.State, err error) {
 	state.TimelineAttributes = maps.Clone(head.Attributes)
 	maps.DeleteFunc(state.TimelineAttributes, func(key, _ string) bool {
@@ -85,28 +79,22 @@ func ownState(
 		return key == tidemark.TimerAttribute || key == tidemark.LifetimeAttribute ||
 			(strings.HasPrefix(key, importPrefix) && !travels)
 	})
-	var settings tidemark.Conversation
-	if len(participants) > 0 {
-		if settings, err = c.Conversation(ctx, head.ID, client.Session()); err != nil {
-			return state, err
-		}
-	}
 	for recipient, err := range c.Recipients(ctx, head.ID, client.Session()) {
 		if err != nil {
 			return state, err
 		}
 		owner, isInbox := strings.CutPrefix(string(recipient), tidemark.InboxPrefix)
-		if !isInbox || !participants[tidemark.Principal(owner)] || settings.WithoutFanOut {
+		if !isInbox || !participants[tidemark.Principal(owner)] || withoutFanOut {
 			state.Recipients = append(state.Recipients, recipient)
 		}
 	}
 	return state, nil
 }
 
-func (e *Export) exportOwnState(
-	ctx context.Context, c *client.Client, lines *spool, head *client.Timeline, participants userSet,
+func (e *timelineExport) exportOwnState(
+	ctx context.Context, c *client.Client, lines *spool, head *client.Timeline,
 ) error {
-	state, err := ownState(ctx, c, head, participants)
+	state, err := ownState(ctx, c, head, e.members, e.settings.WithoutFanOut)
 	for _, recipient := range state.Recipients { // Such an inbox may not exist yet, as after an import.
 		if owner, isInbox := strings.CutPrefix(string(recipient), tidemark.InboxPrefix); isInbox && e.Prefix == "" {
 			e.users[tidemark.Principal(tidemark.UserOf(owner))] = true
@@ -158,35 +146,46 @@ func exportCursors(
 	return slices.Sorted(maps.Keys(users)), nil
 }
 
-// noteUser remembers a user for blocks. It tries the first one at once, so that a missing right shows early.
-func (e *Export) noteUser(ctx context.Context, c *client.Client, user tidemark.Principal) (err error) {
-	if e.users[user] = true; !e.triedBlocks && user.ValidateUser("user") == nil {
-		e.triedBlocks = true
-		_, err = c.ListBlocks(ctx, user, client.Session())
+// tryBlocks reads the blocks of the first user that the export meets, so that a missing right shows early.
+func (r *exporting) tryBlocks(ctx context.Context) (err error) {
+	for user := range r.users {
+		if r.triedBlocks {
+			break
+		}
+		if r.triedBlocks = user.ValidateUser("user") == nil; r.triedBlocks {
+			_, err = r.c.ListBlocks(ctx, user, client.Session())
+		}
 	}
 	return err
 }
 
 // blocks writes those of the users that the export has met. No call lists the users who have blocked somebody.
-func (e *Export) blocks(ctx context.Context, c *client.Client, w *exchange.Writer) error {
-	for _, user := range slices.Sorted(maps.Keys(e.users)) {
-		if user.ValidateUser("user") != nil {
-			continue
-		}
-		blocks, err := c.ListBlocks(ctx, user, client.Session())
-		if err != nil {
-			return fmt.Errorf("export the blocks of %s: %w", user, err)
-		}
-		for some := range slices.Chunk(blocks.Users, tidemark.MaxBlockChanges) {
-			line := exchange.Record{Timeline: tidemark.SettingsPrefix + string(user)}
-			line.Blocks = some
-			if err := w.WriteRecord(&line); err != nil {
-				return err
+func (r *exporting) blocks(ctx context.Context) error {
+	return runParts(ctx, func(yield func(exportPart, uint64) bool) {
+		for _, user := range slices.Sorted(maps.Keys(r.users)) {
+			if user.ValidateUser("user") == nil && !yield(r.blocksOf(user), 0) {
+				return
 			}
 		}
-		if e.Written != nil {
-			e.Written()
+	})
+}
+
+func (r *exporting) blocksOf(user tidemark.Principal) exportPart {
+	return func(ctx context.Context, _ *spool) func() error {
+		blocks, err := r.c.ListBlocks(ctx, user, client.Session())
+		return func() error {
+			if err != nil {
+				return fmt.Errorf("export the blocks of %s: %w", user, err)
+			}
+			for some := range slices.Chunk(blocks.Users, tidemark.MaxBlockChanges) {
+				line := exchange.Record{Timeline: tidemark.SettingsPrefix + string(user)}
+				line.Blocks = some
+				if err := r.w.WriteRecord(&line); err != nil {
+					return err
+				}
+			}
+			r.Written()
+			return nil
 		}
 	}
-	return nil
 }

@@ -136,8 +136,12 @@ func (t *timelineDialogs) heldState(ctx context.Context) (held exchange.State, m
 	if err == nil && t.participants == nil {
 		t.participants, err = participantsOf(ctx, t.c, t.id)
 	}
+	var settings tidemark.Conversation
+	if err == nil && len(t.participants) > 0 {
+		settings, err = t.c.Conversation(ctx, t.id, client.Session())
+	}
 	if err == nil {
-		held, err = ownState(ctx, t.c, &head, t.participants)
+		held, err = ownState(ctx, t.c, &head, t.participants, settings.WithoutFanOut)
 	}
 	return held, head.Attributes[stateAttribute], err
 }

@@ -13,20 +13,17 @@ import (
 )
 
 // participants collects the lines of a timeline's participants, as they are now, and returns their number.
-func (e *Export) participants(
+func (e *timelineExport) participants(
 	ctx context.Context, c *client.Client, lines *spool, head client.Timeline,
 ) (n int, err error) {
 	if head.Participants == 0 && !head.ID.HasDialogs() {
 		return 0, nil
 	}
 	// A conversation that all have left stays one, or a frontend would show it to anybody.
-	settings, err := c.Conversation(ctx, head.ID, client.Session())
-	if err == nil && settings.Version == 0 {
-		return 0, nil
-	} else if err != nil {
+	if e.settings, err = c.Conversation(ctx, head.ID, client.Session()); err != nil || e.settings.Version == 0 {
 		return 0, err
 	}
-	line := exchange.ConversationOf(settings)
+	line := exchange.ConversationOf(e.settings)
 	if err := lines.add(&exchange.Record{Timeline: string(head.ID), Conversation: line}); err != nil {
 		return 0, err
 	}
@@ -44,9 +41,10 @@ func (e *Export) participants(
 		if err != nil {
 			return n, err
 		}
-		if n++; e.Written != nil {
-			e.Written()
+		if n++; head.ID.HasDialogs() {
+			e.members[p.User] = true
 		}
+		e.Written()
 	}
 	return n, nil
 }
