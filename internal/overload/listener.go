@@ -53,7 +53,8 @@ func (l *listener) Accept() (net.Conn, error) {
 func (l *listener) turnAway(c *conn, why error) net.Conn {
 	full := fmt.Errorf("too many connections are open: the limit of this port is %d", l.connections.Size())
 	if why == ErrNetworkShare {
-		full = fmt.Errorf("too many connections are open from this network: its limit is %d", l.connections.networks.most)
+		most := l.connections.networks.most
+		full = fmt.Errorf("too many connections are open from this network: its limit is %d", most)
 	}
 	c.closed = true // it holds nothing of the pool
 	l.turnedAway.Add(1)
