@@ -29,6 +29,8 @@ export interface Traits {
   messageId?: string;
   message?: pb.AppendRequest;
   revokePrincipal?: string;
+  timeline?: string;
+  sender?: string;
 }
 
 export function writes(method: Method, request: Traits): boolean {
@@ -36,6 +38,13 @@ export function writes(method: Method, request: Traits): boolean {
   if (method === "sync") return Boolean(request.acks?.length);
   const reads = /^(get|list|count|verify|explain|findUser|syncDialogs|whoAmI$|can$|status$|search$)/;
   return !request.dryRun && !reads.test(method);
+}
+
+/** Names the calls that a node refuses together; see docs/reference/overload.md. */
+export function classOf(method: Method, request: Traits): string {
+  if (!(method in pb.TimelineServiceService) || method === "import") return method;
+  if (["sync", "syncDialogs", "listBlocks", "verify"].includes(method)) return "sync";
+  return writes(method, request) && method !== "read" ? "write" : "history";
 }
 
 /** Whether a call may be sent again although an earlier attempt may have been applied. */

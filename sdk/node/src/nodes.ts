@@ -2,10 +2,10 @@
 
 import { setMaxListeners } from "node:events";
 import * as grpc from "@grpc/grpc-js";
-import { RetryBudget } from "./budget.js";
 import { ClosedError, type TidemarkError, UnauthenticatedError, UnavailableError } from "./errors.js";
 import { Failure, fromRpc, invalid, silence, TokenFailure } from "./failure.js";
 import { TimelineServiceClient } from "./generated/timeline.js";
+import type { Line } from "./line.js";
 
 /** The contents of PEM files, as for node:tls. */
 export interface Tls {
@@ -73,7 +73,7 @@ export function onAbort(signals: Signals, listener: () => void): () => void {
 export type Signals = readonly (AbortSignal | undefined)[];
 
 /** Waits for the promise, but at most for the time and until a signal aborts. It returns undefined then. */
-async function within<T>(ms: number, signals: Signals, promise?: Promise<T>): Promise<T | undefined> {
+export async function within<T>(ms: number, signals: Signals, promise?: Promise<T>): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined;
   let stop = () => {};
   const over = new Promise<undefined>((resolve) => {
@@ -171,7 +171,7 @@ export class Node {
 /** All endpoints of a client. It stays with one until that fails; followers forward writes to the leader. */
 export class Nodes {
   readonly all: Node[] = [];
-  readonly budget = new RetryBudget();
+  readonly lines = new Map<string, Line>();
   private readonly dial: (address: string) => Node;
   /** How long the node of a stream may be without a leader, or late with a heartbeat. */
   readonly streamPatienceMs: number;
@@ -224,7 +224,6 @@ export class Nodes {
 
   /** Records a reply. A node that is cut off answers cheap reads for ever, so only their staleness tells. */
   answered(node: Node, stalenessMs: bigint): void {
-    this.budget.succeeded();
     const stale = this.cutOff(node, stalenessMs);
     if (stale) this.leave(node, stale);
   }

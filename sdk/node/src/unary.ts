@@ -1,11 +1,13 @@
 // Unary calls and their retries.
 
-import { HistoryChangedError, OverloadedError } from "./errors.js";
+import { HistoryChangedError } from "./errors.js";
 import { Failure, invalid, timedOut, unknownOutcome } from "./failure.js";
 import { clientTimeOf } from "./ids.js";
 import { withJson } from "./json.js";
-import { isRepeatable, type Method, type Reply, type Request, service, type Traits, writes } from "./methods.js";
-import { Backoff, type Nodes, type Signals, throwIfAborted } from "./nodes.js";
+import { Place } from "./line.js";
+import type { Method, Reply, Request, Traits } from "./methods.js";
+import { classOf, isRepeatable, service, writes } from "./methods.js";
+import { Backoff, type Nodes, throwIfAborted } from "./nodes.js";
 import * as pb from "./pb.js";
 import { checkRequest } from "./requests.js";
 import type { Consistency, Session } from "./session.js";
@@ -40,12 +42,11 @@ function encode<M extends Method>(method: M, partial: Request<M>, consistency: p
   return [request, Buffer.from(codec.encode(request).finish())];
 }
 
-/** Waits until the next attempt may begin, or the call must end. */
-async function pause(nodes: Nodes, backoff: Backoff, failure: Failure, signals: Signals, deadline: number) {
-  const isOver = () => performance.now() >= deadline || signals.some((signal) => signal?.aborted);
-  await nodes.moved(signals, deadline - performance.now());
-  do await backoff.pause(failure, signals, deadline - performance.now());
-  while (failure.error instanceof OverloadedError && !isOver() && !nodes.budget.spend());
+function placeOf(nodes: Nodes, method: Method, request: Traits, token: string | undefined): Place {
+  return new Place(nodes.lines, (scope) => {
+    const { timeline, sender } = (method === "appendBatch" && appendsOf(method, request)[0]) || request;
+    return JSON.stringify(scope === "class" ? [token, classOf(method, request)] : [token, method, timeline, sender]);
+  });
 }
 
 /** Repeats a call until it succeeds, fails for good, or the time is over. */
@@ -59,6 +60,7 @@ export async function call<M extends Method>(
   const [request, body] = encode(method, partial, session.consistency(settings.consistency));
   nodes.checkTls(settings.token);
   const { path, responseDeserialize } = service[method];
+  const { ifHistoryOf } = settings;
   const repeatable = isRepeatable(method, request);
   const unknown = (cause: unknown) => unknownOutcome(method, request.message ?? request, cause);
   const signals = [settings.signal, nodes.closed];
@@ -67,44 +69,52 @@ export async function call<M extends Method>(
   let maybeApplied = false;
   let timeouts = 0;
   let last: Failure | undefined;
-  for (let left = settings.timeoutMs; left > 0; left = deadline - performance.now()) {
-    if (signals.some((signal) => signal?.aborted)) break;
-    const node = nodes.choose();
-    // The patience doubles with each timeout, so that a slow call succeeds in the end. The first leaves time for more.
-    const share = timeouts === 0 && nodes.all.length > 1 ? left / 2 : left;
-    const patience = repeatable ? Math.min(settings.stallTimeoutMs * 2 ** timeouts, share) : left;
-    const end = performance.now() + patience;
-    try {
-      const metadata = await nodes.prepare(node, patience, signals, settings.token);
-      if (signals.some((signal) => signal?.aborted)) break;
-      if (settings.ifHistoryOf?.length) metadata.set("tidemark-if-history-of-bin", Buffer.from(settings.ifHistoryOf));
-      const reply = responseDeserialize(await node.request(path, body, metadata, end - performance.now(), signals));
-      const { position, stalenessMillis = 0n } = reply as { position?: Buffer; stalenessMillis?: bigint };
-      if (position) session.observe(position);
-      nodes.answered(node, stalenessMillis);
-      return withJson(reply) as Reply<M>;
-    } catch (failure) {
-      if (!(failure instanceof Failure)) throw failure;
-      if (failure.verdict === "final") {
-        if (maybeApplied && !failure.settles()) throw unknown(failure.error);
-        // With ifHistoryOf, it may be that position which is of another history.
-        const position = settings.ifHistoryOf ? undefined : request.consistency?.session?.position;
-        if (failure.error instanceof HistoryChangedError && position?.length) session.refused(position);
-        throw failure.error;
+  const place = placeOf(nodes, method, request, settings.token);
+  try {
+    while (performance.now() < deadline && !signals.some((signal) => signal?.aborted)) {
+      if (nodes.lines.size > 0 && !(await place.awaitTurn(signals, deadline))) break;
+      const left = deadline - performance.now();
+      const node = nodes.choose();
+      // The patience doubles with each timeout, so that slow calls succeed in the end. The first leaves time for more.
+      const share = timeouts === 0 && nodes.all.length > 1 ? left / 2 : left;
+      const patience = repeatable ? Math.min(settings.stallTimeoutMs * 2 ** timeouts, share) : left;
+      const end = performance.now() + patience;
+      try {
+        const metadata = await nodes.prepare(node, patience, signals, settings.token);
+        if (signals.some((signal) => signal?.aborted)) break;
+        if (ifHistoryOf?.length) metadata.set("tidemark-if-history-of-bin", Buffer.from(ifHistoryOf));
+        const reply = responseDeserialize(await node.request(path, body, metadata, end - performance.now(), signals));
+        const { position, stalenessMillis = 0n } = reply as { position?: Buffer; stalenessMillis?: bigint };
+        if (position) session.observe(position);
+        nodes.answered(node, stalenessMillis);
+        return withJson(reply) as Reply<M>;
+      } catch (failure) {
+        if (!(failure instanceof Failure)) throw failure;
+        if (failure.verdict === "final") {
+          if (maybeApplied && !failure.settles()) throw unknown(failure.error);
+          // With ifHistoryOf, it may be that position which is of another history.
+          const position = ifHistoryOf ? undefined : request.consistency?.session?.position;
+          if (failure.error instanceof HistoryChangedError && position?.length) session.refused(position);
+          throw failure.error;
+        }
+        maybeApplied ||= failure.verdict === "unknown" && writes(method, request);
+        // An attempt that the deadline cut short explains less than the refusal before it.
+        if (!last || !failure.silent || deadline - performance.now() > 5) last = failure;
+        if (signals.some((signal) => signal?.aborted)) break;
+        nodes.blame(node, failure);
+        if (maybeApplied && !repeatable) break;
+        if (failure.silent) timeouts++;
+        place.failed(failure);
+        await nodes.moved(signals, deadline - performance.now());
+        await backoff.pause(failure, signals, deadline - performance.now());
+      } finally {
+        node.release();
       }
-      maybeApplied ||= failure.verdict === "unknown" && writes(method, request);
-      // An attempt that the deadline cut short explains less than the refusal before it.
-      if (!last || !failure.silent || deadline - performance.now() > 5) last = failure;
-      if (signals.some((signal) => signal?.aborted)) break;
-      nodes.blame(node, failure);
-      if (maybeApplied && !repeatable) break;
-      if (failure.silent) timeouts++;
-      await pause(nodes, backoff, failure, signals, deadline);
-    } finally {
-      node.release();
     }
+  } finally {
+    place.leave();
   }
   if (maybeApplied) throw unknown(signals.find((signal) => signal?.aborted)?.reason ?? last?.error);
   throwIfAborted(signals);
-  throw timedOut(method, last);
+  throw timedOut(method, last ?? place.refusal);
 }

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RetryBudget } from "../dist/budget.js";
 import * as tidemark from "../dist/index.js";
 import { answer, hang, refuse, start, take } from "./fake.js";
 
@@ -75,15 +74,43 @@ test("a dry run is never unknown", async (t) => {
   await assert.rejects(client.call("setPolicy", { dryRun: true }), tidemark.PermissionDeniedError);
 });
 
-test("retries after an overload have a budget", (t) => {
-  let now = 0;
-  t.mock.method(performance, "now", () => now);
-  const budget = new RetryBudget();
-  const left = () => Array.from({ length: 200 }, () => budget.spend()).filter(Boolean).length;
-  assert.equal(left(), 100);
-  for (let n = 0; n < 25; n++) budget.succeeded();
-  now += 1000;
-  assert.equal(left(), 12);
+/** Returns a client whose call for the SeqId 1 was refused often enough to go alone, and pauses now. */
+async function overloaded(t, fields, signal) {
+  let onRetry;
+  let left = 6;
+  const refused = new Promise((resolve) => (onRetry = () => --left === 0 && resolve()));
+  const handlers = Array(5).fill(refuse("OVERLOADED", fields));
+  handlers.push(refuse("OVERLOADED", { retryMs: 1000, ...fields }), (call, ...rest) =>
+    (call.request.seqId ? answer(pb.GetResponse, { message: {} }) : refuse("PERMISSION_DENIED"))(call, ...rest));
+  const { client, calls } = await start(t, handlers, { onRetry });
+  const oldest = client.get("a", 1, { signal });
+  await refused;
+  return { client, oldest, order: () => calls.slice(6).map(({ request }) => request.seqId ?? 0n) };
+}
+
+test("newer calls wait behind one that is refused, if the refusal concerns them", async (t) => {
+  for (const scope of ["", "conversation"]) {
+    const { client, oldest, order } = await overloaded(t, { scope });
+    const newer = client.get("a", 2);
+    await assert.rejects(client.get("a", 3, { timeoutMs: 50 }), tidemark.OverloadedError);
+    await assert.rejects(client.call(scope ? "get" : "sync", {}), tidemark.PermissionDeniedError);
+    await Promise.all([oldest, newer]);
+    assert.deepEqual(order(), [0n, 1n, 2n]);
+  }
+});
+
+test("calls in line end by their signal and by close", async (t) => {
+  const abort = new AbortController();
+  const first = await overloaded(t, {}, abort.signal);
+  const newer = first.client.get("a", 2);
+  abort.abort();
+  await Promise.all([assert.rejects(first.oldest, { name: "AbortError" }), newer]);
+  assert.deepEqual(first.order(), [2n]);
+
+  const { client, oldest, order } = await overloaded(t, {});
+  const ended = [oldest, client.get("a", 2)].map((call) => assert.rejects(call, tidemark.ClosedError));
+  await Promise.all([client.close(), ...ended]);
+  assert.deepEqual(order(), []);
 });
 
 test("each salt is new", () => {

@@ -1,3 +1,4 @@
+import asyncio
 import re
 import threading
 import time
@@ -9,7 +10,6 @@ from conftest import LONG, abort, answer, hang, message, refuse
 
 import tidemark
 from tidemark import pb
-from tidemark._budget import RetryBudget
 
 
 def append_stream(seen):
@@ -94,14 +94,52 @@ def test_a_dry_run_is_never_unknown(fake, client):
         client.call(pb.SetPolicyRequest(dry_run=True), pb.SetPolicyResponse)
 
 
-def test_retries_after_an_overload_have_a_budget(monkeypatch):
-    monkeypatch.setattr(time, "monotonic", lambda: 0)
-    budget = RetryBudget()
-    assert sum(budget.spend() for _ in range(200)) == 100
-    for _ in range(25):
-        budget.succeeded()
-    monkeypatch.setattr(time, "monotonic", lambda: 1)
-    assert sum(budget.spend() for _ in range(200)) == 12
+def overload(fake, refusals, **options):
+    """Refuses the first call often enough that it goes alone. The event is set at the last refusal."""
+    last = threading.Event()
+
+    def refuse_for_long(_, context):
+        last.set()
+        abort(context, "OVERLOADED", retry_millis=1000, **options)
+
+    fake.script(*[refuse("OVERLOADED", **options)] * (refusals - 1), refuse_for_long, answer(pb.GetResponse()))
+    return last
+
+
+@pytest.mark.parametrize("scope", ["", "conversation"])
+def test_newer_calls_wait_behind_one_that_is_refused(fake, client, scope):
+    refused = overload(fake, 6, scope=scope)
+    with ThreadPoolExecutor() as pool:
+        oldest = pool.submit(client.get, "a", 1)
+        assert refused.wait(LONG)
+        newer = pool.submit(client.get, "a", 2)
+        with pytest.raises(tidemark.OverloadedError):
+            client.get("a", 3, timeout=0.05)
+        other = pb.GetRequest(timeline="b") if scope else pb.SyncRequest()
+        client.call(other, pb.GetResponse if scope else pb.SyncResponse)
+        assert oldest.exception() is newer.exception() is None
+    assert [getattr(request, "seq_id", 0) for request in fake.requests[6:]] == [0, 1, 2]
+
+
+def test_calls_in_line_end_by_cancellation_and_by_close(fake):
+    async def run():
+        refused = overload(fake, 6)
+        async with tidemark.AsyncClient(fake.endpoints, timeout=LONG) as client:
+            oldest = asyncio.create_task(client.get("a", 1))
+            await asyncio.to_thread(refused.wait, LONG)
+            newer = asyncio.create_task(client.get("a", 2))
+            with pytest.raises(tidemark.OverloadedError):
+                await client.get("a", 3, timeout=0.05)
+            oldest.cancel()
+            await newer
+            assert [request.seq_id for request in fake.requests[6:]] == [2]
+            fake.script(refuse("OVERLOADED"))
+            calls = [asyncio.create_task(client.get("a", 4)) for _ in range(20)]
+            with pytest.raises(tidemark.OverloadedError):
+                await client.get("a", 5, timeout=0.5)
+        assert {type(error) for error in await asyncio.gather(*calls, return_exceptions=True)} == {tidemark.ClosedError}
+
+    asyncio.run(run())
 
 
 def test_each_salt_is_new():

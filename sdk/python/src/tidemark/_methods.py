@@ -53,6 +53,16 @@ def writes(request: Message) -> bool:
     return not method_of(request).name.startswith(_READS)
 
 
+def class_of(request: Message) -> str:
+    """Names the calls that a node refuses together; see docs/reference/overload.md."""
+    method = method_of(request)
+    if method.service != "TimelineService" or method.name == "Import":
+        return method.name
+    if method.name in ("Sync", "SyncDialogs", "ListBlocks", "Verify"):
+        return "sync"
+    return "write" if writes(request) and method.name != "Read" else "history"
+
+
 def is_repeatable(request: Message) -> bool:
     """Whether a call may be sent again although an earlier attempt may have been applied."""
     match request:

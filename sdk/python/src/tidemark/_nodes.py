@@ -17,10 +17,10 @@ from typing import Any
 import grpc
 
 from . import _forks, errors
-from ._budget import RetryBudget
 from ._checks import check_fields
 from ._failure import Failure, TokenFailure, Verdict, from_rpc, invalid, silence
 from ._hosts import Offload, in_thread
+from ._line import Line
 from ._methods import Method
 from .v1.timeline_pb2_grpc import TimelineServiceStub
 
@@ -217,7 +217,7 @@ class Nodes:
         # Connections that were replaced or are being tried. Each is closed after its last user.
         self._spare: set[Node] = set()
         self._tasks: set[asyncio.Task[None]] = set()
-        self.budget = RetryBudget()
+        self.lines: dict[object, Line] = {}
         # How long the node of a stream may be without a leader, or late with a heartbeat.
         self.stream_patience = min(max(stall_timeout, 1.0), 5.0)
         self._loop: asyncio.AbstractEventLoop | None = None
@@ -268,7 +268,6 @@ class Nodes:
 
     def answered(self, node: Node, staleness_millis: int) -> None:
         """Records a reply. A node that is cut off answers cheap reads for ever, so only their staleness tells."""
-        self.budget.succeeded()
         if stale := self._cut_off(node, staleness_millis):
             self.blame(node, stale)
 
@@ -364,6 +363,8 @@ class Nodes:
     async def close(self) -> None:
         """Cancels all calls and streams."""
         self.closed = True
+        for line in self.lines.values():
+            line.close()
         for node in (*self._nodes.values(), *self._spare):
             await node.close()
         await asyncio.gather(*self._tasks, return_exceptions=True)

@@ -10,7 +10,8 @@ from google.protobuf.message import Message
 from . import errors
 from ._failure import Failure, Verdict, from_rpc, timed_out, unknown
 from ._ids import client_time_of
-from ._methods import is_repeatable, method_of, writes
+from ._line import Keys, Place
+from ._methods import class_of, is_repeatable, method_of, writes
 from ._nodes import Backoff, Metadata, Node, Nodes, cancelled_by_caller
 from ._session import Session
 from .v1 import timeline_pb2 as pb
@@ -46,17 +47,25 @@ class Call:
         self._repeatable = is_repeatable(request)
         self._maybe_applied = False
         self._timeouts = 0
+        self._place = Place(nodes.lines)
 
     async def run(self, timeout: float, stall_timeout: float) -> Any:
         """Repeats the call until it succeeds, fails for good, or the time is over."""
-        deadline = time.monotonic() + timeout
+        try:
+            return await self._retry(time.monotonic() + timeout, stall_timeout)
+        finally:
+            self._place.leave()
+
+    async def _retry(self, deadline: float, stall_timeout: float) -> Any:
         backoff = Backoff()
         last: Failure | None = None
-        while (left := deadline - time.monotonic()) > 0:
+        while time.monotonic() < deadline:
             try:
+                if self._nodes.lines and not await self._await_turn(deadline):
+                    break
                 node = self._nodes.choose()
                 with self._nodes.using(node):
-                    return await self._attempt(node, self._patience(left, stall_timeout))
+                    return await self._attempt(node, self._patience(deadline - time.monotonic(), stall_timeout))
             except errors.ClosedError as closed:
                 if self._maybe_applied:
                     raise self._unknown(closed) from None
@@ -69,15 +78,27 @@ class Call:
                 await self._pause(backoff, failure, deadline)
         if self._maybe_applied and last is not None:
             raise self._unknown(last.error)
-        raise timed_out(self._method.name, last)
+        raise timed_out(self._method.name, last or self._place.refusal)
+
+    async def _await_turn(self, deadline: float) -> bool:
+        self._nodes.check()
+        in_time = await self._place.await_turn(self._keys(), deadline)
+        self._nodes.check()
+        return in_time
+
+    def _keys(self) -> Keys:
+        first = self._request
+        if isinstance(first, pb.AppendBatchRequest) and first.items:
+            first = first.items[0]
+        conversation = self._method.name, getattr(first, "timeline", ""), getattr(first, "sender", "")
+        return Keys((self._caller, class_of(self._request)), (self._caller, conversation))
 
     async def _pause(self, backoff: Backoff, failure: Failure, deadline: float) -> None:
         """Waits until the next attempt may begin, or the call must end."""
+        self._place.failed(self._keys(), failure)
         await self._nodes.moved(deadline - time.monotonic())
-        while (left := deadline - time.monotonic()) > 0 and not self._nodes.closed:
+        if (left := deadline - time.monotonic()) > 0 and not self._nodes.closed:
             await asyncio.sleep(min(backoff.next(failure), left))
-            if not isinstance(failure.error, errors.OverloadedError) or self._nodes.budget.spend():
-                return
 
     def _patience(self, left: float, stall_timeout: float) -> float:
         """Doubles with each timeout, so that a slow call succeeds in the end. The first leaves time for a second."""

@@ -30,6 +30,13 @@ final class Backoff {
     return asked.toNanos() + ThreadLocalRandom.current().nextLong(ceiling + 1);
   }
 
+  /** Records why a call that has made no attempt had to wait. The refusal may be null. */
+  void waitedAfter(TidemarkException refusal) {
+    if (last == null) {
+      last = refusal;
+    }
+  }
+
   void reset() {
     failures = 0;
     last = null;

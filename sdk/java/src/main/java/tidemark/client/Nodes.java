@@ -63,7 +63,7 @@ final class Nodes {
     }
   }
 
-  final RetryBudget budget = new RetryBudget(System::nanoTime);
+  final Lines lines = new Lines();
   final boolean encrypted;
 
   private final List<Endpoint> all;
@@ -101,7 +101,6 @@ final class Nodes {
 
   /** Records a reply. A node that is cut off answers cheap reads for ever, so only their staleness tells. */
   void answered(Node node, long stalenessMillis) {
-    budget.succeeded();
     TidemarkException stale = cutOff(node, stalenessMillis);
     if (stale != null) {
       failed(node, stale);
@@ -215,5 +214,6 @@ final class Nodes {
   /** Ends all calls and streams. */
   void close() {
     all.forEach(Endpoint::close);
+    lines.close();
   }
 }

@@ -119,7 +119,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Returns a view of this client whose calls have another timeout. It shares everything else, also {@link #close}. */
   public TidemarkClient withTimeout(Duration limit) {
-    return view(new Scope(Requests.checkedTimeout("timeout", limit), scope.history(), scope.tokens()));
+    return view(new Scope(Requests.checkedTimeout("timeout", limit), scope.history(), scope.token()));
   }
 
   /**
@@ -128,7 +128,7 @@ public final class TidemarkClient implements AutoCloseable {
    * other appends share one stream.
    */
   public TidemarkClient ifHistoryOf(ByteString position) {
-    return view(new Scope(scope.timeout(), Objects.requireNonNull(position), scope.tokens()));
+    return view(new Scope(scope.timeout(), Objects.requireNonNull(position), scope.token()));
   }
 
   /**
@@ -139,7 +139,7 @@ public final class TidemarkClient implements AutoCloseable {
   public TidemarkClient withToken(String token) {
     Nodes.requireTls(nodes.encrypted);
     Nodes.checkToken(token);
-    return view(new Scope(scope.timeout(), scope.history(), () -> token));
+    return view(new Scope(scope.timeout(), scope.history(), token));
   }
 
   private TidemarkClient view(Scope other) {
@@ -148,7 +148,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** A stream always has the credentials of the client itself. */
   private void requireOwnCredentials() {
-    if (scope.tokens() != null) {
+    if (scope.token() != null) {
       throw new IllegalStateException("a view of withToken has no tail or feed, and appends only by appendAtomically");
     }
   }

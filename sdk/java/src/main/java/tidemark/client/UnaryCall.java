@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import tidemark.api.AckRequest;
@@ -39,6 +40,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
       "ListSessions", "Search", "GetUserErasure", "ListUserErasures", "CountTags", "ListThreads", "ListBlocks");
   private static final Set<String> IDEMPOTENT_WRITES = Set.of("Append", "AppendBatch", "Revise", "DeleteCursors",
       "UpdateTimeline", "Trim", "SetPolicy", "Import", "UpdateDialogs", "UpdateBlocks", "EraseUser");
+  private static final Set<String> SYNCS = Set.of("Sync", "SyncDialogs", "ListBlocks", "Verify");
 
   /** What a second attempt may do. */
   private enum Effect {
@@ -55,6 +57,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
   private final Scope scope;
   private final Effect effect;
   private final Backoff backoff = new Backoff();
+  private final Lines.Place place;
 
   private int timeouts;
   /** Whether an attempt may have been applied. */
@@ -69,6 +72,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
     this.request = request;
     this.scope = scope;
     this.effect = effectOf(method.getBareMethodName(), request);
+    this.place = nodes.lines.new Place(this::lineKeys);
   }
 
   private static Effect effectOf(String method, Message request) {
@@ -92,14 +96,19 @@ final class UnaryCall<Q extends Message, R extends Message> {
 
   /** Retries until there is a reply, a retry is useless or unsafe, or the time is over. */
   R run() {
+    try {
+      return retry();
+    } finally {
+      place.leave();
+    }
+  }
+
+  private R retry() {
     long deadline = System.nanoTime() + scope.timeout().toNanos();
     Q filled = positions.fill(request);
     while (true) {
-      checkWanted();
+      awaitTurn(deadline);
       long left = deadline - System.nanoTime();
-      if (left <= 0) {
-        throw end(backoff.timedOut());
-      }
       Nodes.Node node = nodes.current();
       try {
         sent = false;
@@ -122,17 +131,44 @@ final class UnaryCall<Q extends Message, R extends Message> {
         if (maybe && effect == Effect.ONCE) {
           throw end(failure);
         }
-        pause(failure, deadline);
+        place.failed(failure);
+        sleep(backoff.next(failure), deadline);
       }
     }
   }
 
-  /** Waits until the next attempt may begin, or the call must end. */
-  private void pause(TidemarkException failure, long deadline) {
-    do {
-      sleep(backoff.next(failure), deadline);
-      checkWanted();
-    } while (failure.reason() == Reason.OVERLOADED && deadline - System.nanoTime() > 0 && !nodes.budget.spend());
+  /** Waits until the next attempt may begin, or throws. */
+  private void awaitTurn(long deadline) {
+    checkWanted();
+    boolean inTime;
+    try {
+      inTime = deadline - System.nanoTime() > 0 && place.awaitTurn(deadline);
+    } catch (InterruptedException e) {
+      throw end(Failures.interrupted());
+    }
+    backoff.waitedAfter(place.refusal);
+    checkWanted();
+    if (!inTime) {
+      throw end(backoff.timedOut());
+    }
+  }
+
+  private Lines.Keys lineKeys() {
+    String name = method.getBareMethodName();
+    String kind = effect == Effect.READ || request instanceof ReadRequest ? "history" : "write";
+    if (SYNCS.contains(name)) {
+      kind = "sync";
+    } else if (name.equals("Import") || !TimelineServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+      kind = name;
+    }
+    Message first = request instanceof AppendBatchRequest b && b.getItemsCount() > 0 ? b.getItems(0) : request;
+    String token = scope.token() == null ? "" : scope.token();
+    return new Lines.Keys(List.of(token, kind), List.of(token, name, text(first, "timeline"), text(first, "sender")));
+  }
+
+  private static String text(Message message, String name) {
+    var field = message.getDescriptorForType().findFieldByName(name);
+    return field != null && message.getField(field) instanceof String value ? value : "";
   }
 
   /** The changes of operators may take long, and have no second attempt. The first therefore gets all the time. */
@@ -158,7 +194,7 @@ final class UnaryCall<Q extends Message, R extends Message> {
   }
 
   private R attempt(Nodes.Node node, Q filled, long nanos) {
-    Metadata headers = nodes.headers(scope.tokens());
+    Metadata headers = nodes.headers(scope.token() == null ? null : scope::token);
     if (!scope.history().isEmpty()) {
       headers.put(IF_HISTORY_OF, scope.history().toByteArray());
     }

@@ -10,10 +10,10 @@ import static tidemark.client.FakeCluster.async;
 import com.google.protobuf.Timestamp;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tidemark.api.AppendBatchRequest;
@@ -125,13 +125,45 @@ class SafetyTest {
   }
 
   @Test
-  void retriesAfterAnOverloadHaveBudget() {
-    var now = new AtomicLong();
-    var budget = new RetryBudget(now::get);
-    assertEquals(100, IntStream.range(0, 200).filter(i -> budget.spend()).count());
-    IntStream.range(0, 25).forEach(i -> budget.succeeded());
-    now.set(Duration.ofSeconds(1).toNanos());
-    assertEquals(12, IntStream.range(0, 200).filter(i -> budget.spend()).count());
+  void newerCallsWaitBehindOneThatIsRefused() throws InterruptedException {
+    for (Map<String, String> scope : List.of(Map.<String, String>of(), Map.of("scope", "conversation"))) {
+      TidemarkClient client = cluster.client();
+      final var oldest = async(() -> client.trim(trimOf("a", 1)));
+      for (int refusals = 0; refusals < 5; refusals++) {
+        cluster.accept().fail(Reason.OVERLOADED, 0, scope);
+      }
+      Call alone = cluster.accept();
+      final var newer = async(() -> client.trim(trimOf("a", 2)));
+      assertFails(Reason.OVERLOADED, () -> client.withTimeout(Duration.ofMillis(50)).trim(trimOf("a", 3)));
+      alone.fail(Reason.OVERLOADED, 900, scope);
+      var other = async(() -> scope.isEmpty() ? client.get(GetRequest.getDefaultInstance()) : client.trim(KEEP_100));
+      List<Long> order = new ArrayList<>();
+      for (int calls = 0; calls < 3; calls++) {
+        Call call = cluster.accept();
+        order.add(call.next(Object.class) instanceof TrimRequest trim ? trim.getKeepMessages() : 100L);
+        call.fail(Reason.PERMISSION_DENIED);
+      }
+      assertEquals(List.of(100L, 1L, 2L), order);
+      List.of(oldest, newer, other).forEach(call -> assertFails(Reason.PERMISSION_DENIED, call::join));
+    }
+  }
+
+  private static TrimRequest trimOf(String timeline, long keep) {
+    return TrimRequest.newBuilder().setTimeline(timeline).setKeepMessages(keep).build();
+  }
+
+  @Test
+  void closeEndsTheCallsInLine() throws InterruptedException {
+    TidemarkClient client = cluster.client();
+    async(() -> client.trim(KEEP_100));
+    for (int refusals = 0; refusals < 5; refusals++) {
+      cluster.accept().fail(Reason.OVERLOADED);
+    }
+    cluster.accept().fail(Reason.OVERLOADED, 900, Map.of());
+    var waiting = async(() -> client.trim(KEEP_100));
+    assertFails(Reason.OVERLOADED, () -> client.withTimeout(Duration.ofMillis(50)).trim(KEEP_100));
+    client.close();
+    assertFails(Reason.CLIENT_CLOSED, waiting::join);
   }
 
   @Test
