@@ -23,7 +23,7 @@ ARCHIVING ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),10m)
 ##@ Faults
 
 sim: ## simulate the cluster in virtual time: planted bugs, traps of the library, and SEEDS minutes of random faults
-	$(DEEP) go test -count=1 -v -timeout 60m ./jepsen/sim -sim.seeds=$(SEEDS) -sim.minutes=1 -sim.trials=100 -sim.installs=8 -sim.bugs
+	$(DEEP) go test -count=1 -v -timeout 60m ./jepsen/sim -sim.seeds=$(SEEDS) -sim.minutes=1 -sim.trials=100 -sim.installs=8 -sim.backlogs=8 -sim.bugs
 
 sim-disks: ## simulate small disks with a slow standby, a slow backup and timers, TIMES times: no append is refused for space
 	$(DEEP) go test -count=1 -v -timeout 60m ./jepsen/sim -run TestSmallDisks -sim.smalldisks=$(TIMES)

@@ -23,6 +23,7 @@ const (
 	Processes Lane = "processes"
 	Links     Lane = "links"
 	Leaders   Lane = "leaders"
+	Stores    Lane = "stores"
 	Clocks    Lane = "clocks"
 	Gateways  Lane = "gateways"
 	Hooks     Lane = "hooks"
@@ -87,7 +88,7 @@ func All() []Nemesis {
 	var all []Nemesis
 	for _, list := range [][]named{
 		processes(), upgrades(), links(), disks(), corruption(), members(), identities(), installs(), clocks(),
-		scripts(), alones(),
+		scripts(), alones(), backlogs(),
 	} {
 		for _, n := range list {
 			all = append(all, n)
@@ -160,12 +161,12 @@ func Choose(names []string, supports func(host.Feature) bool) ([]Nemesis, error)
 
 // onlyByName reports whether a nemesis is no part of "all": the steps of scripts, and of
 // nodes that are watched while they install a snapshot, must not be disturbed,
-// rolling-upgrade would let an old version be judged, and the data of a node with a disk of its own
-// cannot be moved aside.
+// rolling-upgrade would let an old version be judged, backlog needs the smallest memtables, and the data of a node
+// with a disk of its own cannot be moved aside.
 func onlyByName(n Nemesis) bool {
 	return slices.Contains([]string{
 		"part-kill", "pause-kill", "usurp", "rolling-upgrade", "install-cut", "install-paused", "install-backup",
-		"wiped-minority", "wiped-majority", "rolled-back",
+		"wiped-minority", "wiped-majority", "rolled-back", Backlog,
 	}, n.Name())
 }
 

@@ -315,10 +315,13 @@ func (r *run) leave() error {
 // smallSegments lets every few appends begin a new segment of the log.
 const smallSegments = "--log-segment-bytes=8KiB"
 
-// nodeArgs are those of the options, and two more: policies are looked at every second, and not only every minute, and
-// a nemesis that is about the ends of segments gets to them.
+// nodeArgs are those of the options, and some more: policies are looked at every second, and not only every minute, and
+// a nemesis that is about full memtables or the ends of segments gets to them.
 func (r *run) nodeArgs() []string {
 	args := append(r.archive.args(), "--retention-interval=1s")
+	if slices.Contains(r.Mix, nemesis.Backlog) {
+		args = append(args, "--store-buffer=1MiB")
+	}
 	if nemesis.WantSmallSegments(r.Mix) {
 		args = append(args, smallSegments)
 	}

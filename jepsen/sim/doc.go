@@ -32,6 +32,7 @@
 //   - Each machine has a wall clock that may be stepped, and clocks that may stand still
 //     while it is suspended (clocks.go). Timers go by the true time.
 //   - Links have a delay, and with Options.Transfers a rate, so that a snapshot takes minutes.
+//   - Applying takes no time, unless a nemesis makes it sleep for each entry (backlogs.go).
 //   - The files NODE, LOCK and PEERS are real ones, and survive everything.
 //   - The numbers are those of DefaultConfig, except for what would only cost wall
 //     time (CommitTimeout, ProbeInterval) and what makes snapshots frequent. Clients
@@ -73,6 +74,7 @@
 //	go test ./jepsen/sim -run TestTransfers -sim.transfers 10                # followers that fall behind the log
 //	go test ./jepsen/sim -run TestInstalls -sim.installs 20              # lost answers and crashes around installs
 //	go test ./jepsen/sim -run TestSilence -sim.silences 10               # the time without appends
+//	go test ./jepsen/sim -run TestBacklogs -sim.backlogs 25              # nodes that apply slowly
 //	go test ./jepsen/sim -run FullDisk -sim.fulldisks 20                 # disks that fill up
 //	make sim-disks                                                       # small disks, a slow standby and backup
 //	go test ./jepsen/sim -run 'Clock|Leap|Suspended'                        # what wrong clocks do

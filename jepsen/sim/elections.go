@@ -56,6 +56,7 @@ func (c *Cluster) campaigned(k raftnode.Campaign) {
 	c.mu.Lock()
 	c.campaigns[k.Cause]++
 	c.mu.Unlock()
+	c.node(k.Node).campaigned.Store(true)
 	if k.Leader == k.Node {
 		return
 	}
@@ -98,10 +99,9 @@ func (c *Cluster) hear(leader *Node) int {
 // calmSince reports whether one process has run since a time, and nothing was wrong with its disk.
 func (n *Node) calmSince(since time.Time) bool {
 	p := n.running()
-	if p == nil || p.began.After(since) {
+	if p == nil || p.began.After(since) || n.rejoining.Load() {
 		return false
 	}
-	n.faults.mu.Lock()
-	defer n.faults.mu.Unlock()
-	return n.faults.hangs == nil && n.faults.fsync == usualFsync && !n.faults.changed.After(since)
+	hangs, slow := n.faults.state(since)
+	return !hangs && !slow
 }

@@ -93,9 +93,7 @@ func (l mishapLog) StoreLogs(logs []*raft.Log) error {
 // first entries, and often one before. In half of the rounds the leader then needs this follower for its majority.
 func (n *nemesis) aroundInstall() (string, func()) {
 	// A short run has one round, which can begin before the cluster has formed.
-	for begun := time.Now(); n.cluster.leader() == nil && time.Since(begun) < installLimit; {
-		time.Sleep(200 * time.Millisecond)
-	}
+	await(installLimit, func() bool { return n.cluster.leader() != nil })
 	leader, victim := n.leaderAndOther()
 	if leader == nil || !n.outrun(victim) {
 		return "", func() {}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -21,6 +22,8 @@ type nemesis struct {
 	rng      *rand.Rand
 	// apart has what the present fault has broken, if that is recorded. See noteApart.
 	apart map[[2]*Node]bool
+	// booting counts the starts that it does not wait for.
+	booting sync.WaitGroup
 }
 
 // fault is one kind of injury. inject returns what was hit, and how to heal it, or nil if it is over.
@@ -79,6 +82,7 @@ var (
 			return node.ID, node.faults.hang()
 		}},
 		fullDiskFault,
+		slowApplyFault,
 		{clockStep, func(n *nemesis) (string, func()) {
 			node := n.some(1)[0]
 			node.clock.set(time.Duration(n.rng.Int64N(int64(2*mostClockStep))) - mostClockStep)

@@ -45,6 +45,16 @@ type Node struct {
 	// installs counts the snapshots that its processes installed. mishaps wait for points of the next install.
 	installs atomic.Int64
 	mishaps  [installPoints]atomic.Pointer[mishap]
+	// opened is the last instance that has opened its log. It may not answer clients yet, or be dead.
+	opened atomic.Pointer[instance]
+	// campaigned says that it has begun an election since the last look of the servingWatch.
+	campaigned atomic.Bool
+	// applyTime is the time.Duration that its state machine takes for an entry. removed is the last entry that takes
+	// text or access away, of those that its processes have applied.
+	applyTime atomic.Int64
+	removed   atomic.Uint64
+	// rejoining lasts from before its removal until it votes again. joins says that it is no first member any more.
+	rejoining, joins atomic.Bool
 }
 
 // alive is the process, or nil.
@@ -95,6 +105,7 @@ func (n *Node) stop() error {
 	if p == nil {
 		return nil
 	}
+	p.stopping.Store(true)
 	p.stop(nil)
 	<-p.ended
 	if p.isDead() {

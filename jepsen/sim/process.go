@@ -53,6 +53,8 @@ type process struct {
 	err   error
 	// outOfSpace says that it has written to a disk without a free byte.
 	outOfSpace atomic.Bool
+	// stopping says that it shuts down in good order, and crashed that a nemesis has ended it, perhaps amid its start.
+	stopping, crashed, lostPower atomic.Bool
 	// last is what was opened last. It belongs to Run until that has ended.
 	last *instance
 	// current is nil until the process answers clients.
@@ -117,7 +119,7 @@ func (n *Node) launch() (*process, error) {
 		return p, nil
 	}
 	p.die(false)
-	if p.outOfSpace.Load() { // it has ended itself, and is started again
+	if p.outOfSpace.Load() || p.crashed.Load() { // it is started again
 		return p, nil
 	}
 	return p, p.err
@@ -136,7 +138,7 @@ func (p *process) config(files *crashfs.FS, log logMedium) node.Config {
 	cfg.Store.FilterBytes = 16 << 10
 	cfg.Store.ResidentBytes = 4 << 20 // a run keeps the caches of all its processes, which can be hundreds
 	cfg.Store.MemtableBytes = 64 << 10
-	if options.outages || !options.mixed() {
+	if options.outages || options.fewFlushes || !options.mixed() {
 		cfg.Store.MemtableBytes = 16 << 20
 	}
 	if options.storms {
@@ -174,10 +176,10 @@ func (p *process) configureRaft(cfg *raftnode.Config) {
 	cfg.RaftListen = n.address
 	cfg.ClientAddress = n.ID
 	cfg.Version = "sim"
-	if _, isFirst := n.cluster.initial[n.ID]; isFirst {
-		cfg.InitialCluster = n.cluster.initial
-	} else {
+	if _, isFirst := n.cluster.initial[n.ID]; !isFirst {
 		cfg.Standby = true
+	} else if !n.joins.Load() {
+		cfg.InitialCluster = n.cluster.initial
 	}
 	cfg.Clock = n.clock.wall
 	cfg.Elapsed = n.clock.elapsed
@@ -209,9 +211,13 @@ func (p *process) attach(parts *node.Parts, cfg *raftnode.Config, log logMedium)
 	p.node.cluster.checkWeight(p.last)
 	p.node.cluster.countShortcuts(p.last)
 	p.last = i
-	cfg.Machine = mishapMachine{answeringMachine{i.machine}, i}
+	slow := slowMachine{answeringMachine{i.machine}, i, new(atomic.Uint64)}
+	cfg.Machine = mishapMachine{slow, i}
+	cfg.Steps = func() uint64 { return i.machine.Steps() + slow.steps.Load() }
 	cfg.OpenLogs = func(o logstore.Options) (_ raftnode.Logs, err error) {
-		i.logs, err = log.open(o)
+		if i.logs, err = log.open(o); err == nil && !p.isDead() {
+			p.node.opened.Store(i)
+		}
 		return mishapLogs{spaceLogs{i.logs, p}, i}, err
 	}
 	p.mu.Lock()
@@ -273,6 +279,7 @@ func (p *process) end(power bool) {
 	defer n.mu.Unlock()
 	p.mu.Lock()
 	n.cluster.Network.Down(n.ID, power)
+	p.lostPower.Store(power)
 	p.cancel()
 	p.mu.Unlock()
 	unsynced := 100

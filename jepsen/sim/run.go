@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/internal/scenario"
+	"tidemark/jepsen/majority"
 )
 
 // Bug is a mistake that is made on purpose, to see that it is found.
@@ -71,6 +73,12 @@ type Options struct {
 	storms bool
 	// deposals replaces the leader without its knowledge, again and again, and nothing else is done to the cluster.
 	deposals bool
+	// fewFlushes has memtables as those of outages. A crash then leaves more to replay, and a run takes half the time.
+	fewFlushes bool
+	// backlog names the one of backlogFaults that is the only fault.
+	backlog string
+	// backlogs has backlogFaults in place of otherFaults. It does not go with Identity.
+	backlogs bool
 	// fullDisks has disks fill up and processes end, and nothing else.
 	fullDisks bool
 	// smallDisks has the nodes' own files fill their disks, and makes the last node a standby that is yet to be added.
@@ -115,6 +123,8 @@ type Result struct {
 
 	// scenarios says how much the checkers of the scenarios had to judge. What they find is in Failures.
 	scenarios scenario.Counts
+	// serving says how much the check of a majority had to judge. What it finds is in Failures.
+	serving majority.Verdict
 	// shortcuts counts how often the nodes took the quick ways of reads.
 	shortcuts shortcuts
 	// storms is what Options.storms did, and heaviest the most records that an entry of several commands wrote.
@@ -177,7 +187,7 @@ func Run(o Options, dir string) *Result {
 	result.Failures, result.SelfEnded, result.Transfers = cluster.failures, cluster.restarts, cluster.transfers
 	result.Asides = int(cluster.asides.Load())
 	result.InstallMishaps = cluster.mishaps
-	result.storms = r.storms
+	result.storms, result.serving = r.storms, r.serving
 	result.heaviest = cluster.heaviest
 	result.shortcuts = cluster.shortcuts
 	result.Campaigns = maps.Clone(cluster.campaigns)
@@ -195,6 +205,7 @@ type run struct {
 	tailers []*tailer
 	stage   *scenario.Stage
 	storms  storms
+	serving majority.Verdict
 }
 
 // afterwards is how long clients work on when all is healed.
@@ -232,6 +243,7 @@ func (r *run) work() {
 	supervisor := r.nemesis()
 	working.Go(func() { supervisor.revive(stopClients) })
 	working.Go(func() { r.play(stopClients) })
+	working.Go(func() { r.serving = r.watchServing(stopClients) })
 	if options.storms {
 		injuring.Go(func() { r.storms = r.cluster.storm(stopNemeses) })
 	}
@@ -272,10 +284,18 @@ func (o *Options) nemeses() [][]fault {
 		return [][]fault{installFaults}
 	case o.Transfers:
 		return [][]fault{transferFaults}
-	case o.LogStore:
-		return [][]fault{networkFaults, processFaults, otherFaults, logFaults}
+	case o.backlog != "":
+		i := slices.IndexFunc(backlogFaults, func(f fault) bool { return f.name == o.backlog })
+		return [][]fault{{backlogFaults[i]}}
 	}
-	return [][]fault{networkFaults, processFaults, otherFaults}
+	all := [][]fault{networkFaults, processFaults, otherFaults}
+	if o.backlogs {
+		all[2] = backlogFaults
+	}
+	if o.LogStore {
+		all = append(all, logFaults)
+	}
+	return all
 }
 
 func (r *run) startClients(working *sync.WaitGroup, stop <-chan struct{}) {

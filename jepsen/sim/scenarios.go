@@ -32,7 +32,7 @@ func (r *run) play(stop <-chan struct{}) {
 	case options.removals:
 		names = []string{scenario.Removal}
 		r.stage.Guard = calls
-	case options.Installs:
+	case options.Installs || options.backlog != "":
 		names = []string{scenario.Removal}
 	case !options.mixed() || options.Transfers || options.FailingSyncs || options.outages || options.fullDisks ||
 		options.deposals:

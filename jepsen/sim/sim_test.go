@@ -29,6 +29,8 @@ var (
 	out       = flag.String("sim.out", "", "write the history of a seed that failed into this directory")
 )
 
+var fewFlushes = flag.Bool("sim.fewflushes", false, "give all seeds large memtables, which halves their time")
+
 // judge runs one simulation and returns what is wrong with it.
 func judge(t *testing.T, o Options) (*Result, checker.Verdict) {
 	t.Helper()
@@ -47,7 +49,7 @@ type totals struct {
 	first                                 uint64
 	begun                                 time.Time
 	seeds, failed                         int
-	virtual                               time.Duration
+	virtual, served                       time.Duration
 	operations, acknowledged, faults      int
 	fannedOut, counts                     int
 	tailed, synced, trimmed               int
@@ -67,6 +69,7 @@ func (s *totals) add(r *Result, acknowledged int, failed bool) {
 		s.failed++
 	}
 	s.virtual += r.Virtual
+	s.served += r.serving.Judged
 	s.operations += len(r.History.Operations)
 	s.acknowledged += acknowledged
 	for i := range r.History.Operations {
@@ -108,6 +111,7 @@ func (s *totals) summarize() {
 		s.first, s.first+uint64(s.seeds)-1, s.seeds-s.failed, s.failed, s.virtual.Hours(), wall.Round(100*time.Millisecond), s.virtual.Hours()/wall.Minutes()))
 	summary.add(fmt.Sprintf("seeds: %d operations judged, %d appends acknowledged, %d faults, %d processes started, %d of which ended themselves as they must",
 		s.operations, s.acknowledged, s.faults, s.starts, s.selfEnded))
+	summary.add(fmt.Sprintf("seeds: for %v a majority was up and had to serve", s.served.Round(time.Second)))
 	summary.add(fmt.Sprintf("seeds: %d times a node waited for disk space", s.asides))
 	summary.add(fmt.Sprintf("seeds: elections begun at once, by cause: %v", s.campaigns))
 	summary.add(fmt.Sprintf("seeds: %d small questions; commits learned: %d from read indexes, %d announced",
@@ -161,7 +165,9 @@ func simulateSeeds(t *testing.T, from, end int, total *totals) {
 		if o.Nodes == 0 {
 			o.Nodes = 3 + 2*int(o.Seed%2)
 		}
-		o.Identity = o.Seed%4 >= 2
+		o.backlogs = o.Seed%3 == 0
+		o.fewFlushes = o.backlogs || *fewFlushes
+		o.Identity = o.Seed%4 >= 2 && !o.backlogs
 		o.LogStore = *logStore == "all" || *logStore == "half" && o.Seed/2%2 == 1
 		t.Run(fmt.Sprintf("seed=%d", o.Seed), func(t *testing.T) {
 			t.Parallel()
@@ -191,6 +197,7 @@ func simulate(t *testing.T, o Options, total *totals) {
 		t.Error("no append was acknowledged; the run shows nothing")
 	}
 	if t.Failed() {
+		t.Log(faultsOf(result))
 		if *out != "" {
 			if err := history.Write(filepath.Join(*out, fmt.Sprintf("seed-%d.jsonl.gz", o.Seed)), result.History); err != nil {
 				t.Error(err)

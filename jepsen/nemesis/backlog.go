@@ -1,0 +1,49 @@
+//go:build linux
+
+package nemesis
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"tidemark/jepsen/disk"
+	"tidemark/jepsen/host"
+)
+
+// Backlog names the nemesis that holds up a node's applying. It needs a memtable that fills in a second or two.
+const Backlog = "backlog"
+
+// backlogs has a lane of its own, so that members change and processes end during a backlog.
+func backlogs() []named {
+	return []named{{
+		name: Backlog, lane: Stores, needs: []host.Feature{host.FeatureDisk}, inject: slowStore,
+		what: "the store of one node flushes so slowly that entries wait to be applied; its log is as fast as ever",
+	}}
+}
+
+// slowStore delays each sync of a store. Applying waits when one memtable is full and the one before is not flushed.
+func slowStore(ctx context.Context, w *World) (Harm, error) {
+	victim := shuffled(w.Cluster.Nodes(), w.Rand)[0]
+	control, err := controlOf(victim)
+	if err != nil {
+		return Harm{}, err
+	}
+	d := between(w, 700*time.Millisecond, 1500*time.Millisecond).Round(time.Millisecond)
+	stall, err := control.Stall(disk.Rule{Ops: disk.OpsSync, Path: "**/store/**"}, d)
+	if err != nil {
+		return Harm{}, err
+	}
+	outcome := "it did not tell its backlog"
+	return Harm{
+		Target: string(victim.ID()), Detail: fmt.Sprintf("an fsync of the store takes %v", d), Outcome: &outcome,
+		Whole: without(w, victim.ID()),
+		Heal: func() error {
+			defer stall.Heal()
+			if s, err := victim.Stats(context.WithoutCancel(ctx)); err == nil && s.LastLogIndex > 0 {
+				outcome = fmt.Sprintf("%d entries waited", s.LastLogIndex-min(s.LastLogIndex, s.AppliedIndex))
+			}
+			return nil
+		},
+	}, nil
+}
