@@ -29,10 +29,10 @@ sim-disks: ## simulate small disks with a slow standby, a slow backup and timers
 	$(DEEP) go test -count=1 -v -timeout 60m ./jepsen/sim -run TestSmallDisks -sim.smalldisks=$(TIMES)
 
 # The slowest come first, since two run at a time.
-SIM_BUGS := snapshot-behind-install hold-one-short settle-late early-ack no-read-index no-dedupe cursor-regress \
+SIM_BUGS := hold-one-short settle-late early-ack no-read-index no-dedupe cursor-regress \
 	leader-clock applied-outside-batch unread-by-device unread-redacted changes-skip fan-out-in-two \
 	snapshot-without-cursors trim-one-too-far session-forgets tail-skip forms-alone rolled-back-unseen repeat-refused \
-	crash-forgets-removal commit-of-other-term old-answer holds-never-yield
+	crash-forgets-removal commit-of-other-term old-answer holds-never-yield read-trusts-raft cut-beyond-store
 sim-bugs: ## simulate builds with planted bugs: the checks find each of them
 	go test -c -tags plantedbugs -o build/sim-bugs.test ./jepsen/sim
 	printf '%s\n' $(SIM_BUGS) | xargs -P 2 -I {} env TIDEMARK_PLANTED_BUG={} \

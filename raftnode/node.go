@@ -136,6 +136,7 @@ func Open(cfg Config) (*Node, error) {
 		learner:     commits.NewLearner(),
 		stopMetrics: func() {},
 	}
+	n.plantedTrustRaft()
 	n.reachability.logger = n.logger
 	n.elections = newElections(n.environment)
 	n.watchdog = newWatchdog(n.environment)

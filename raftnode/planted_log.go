@@ -1,6 +1,11 @@
 package raftnode
 
-import "tidemark/internal/planted"
+import (
+	"context"
+	"sync/atomic"
+
+	"tidemark/internal/planted"
+)
 
 // Planted bugs of the log, snapshots and forming a cluster: faults that test builds contain on
 // purpose. See package internal/planted.
@@ -35,3 +40,43 @@ func plantedForgetsRemoval() bool { return planted.Is(planted.CrashForgetsRemova
 // plantedFormsAlone reports whether a node without data forms a cluster without asking the other
 // first members. The planted bug FormsAlone does. The check "identity" finds it.
 func plantedFormsAlone() bool { return planted.Is(planted.FormsAlone) }
+
+// plantedTrustRaft gives a node the planted bugs that take Raft's applied index for the store's. Only a backlog
+// separates the two.
+func (n *Node) plantedTrustRaft() {
+	if planted.Is(planted.ReadTrustsRaft) || planted.Is(planted.CutBeyondStore) {
+		n.machine = &plantedMachine{StateMachine: n.machine, node: n}
+		n.cfg.Machine = n.machine
+	}
+}
+
+type plantedMachine struct {
+	StateMachine
+	node *Node
+	// synced is Raft's applied index at the last Sync.
+	synced atomic.Uint64
+}
+
+// WaitApplied does not wait for an entry that Raft has passed on, with ReadTrustsRaft. The check "stale-read" finds it.
+func (m *plantedMachine) WaitApplied(ctx context.Context, index uint64) error {
+	if planted.Is(planted.ReadTrustsRaft) && m.node.raft.AppliedIndex() >= index {
+		return nil
+	}
+	return m.StateMachine.WaitApplied(ctx, index)
+}
+
+// Sync cuts the log as a snapshot of Raft's own would, with CutBeyondStore. The node cannot apply its backlog then, and
+// the check "starts" finds that it does not start again.
+func (m *plantedMachine) Sync() error {
+	if err := m.StateMachine.Sync(); err != nil || !planted.Is(planted.CutBeyondStore) {
+		return err
+	}
+	passedOn := m.node.raft.AppliedIndex()
+	m.synced.Store(passedOn)
+	return m.node.logs.Log().DeleteRange(1, passedOn-min(passedOn, trailingEntries))
+}
+
+// DurableIndex makes the log store allow that cut.
+func (m *plantedMachine) DurableIndex() uint64 {
+	return max(m.StateMachine.DurableIndex(), m.synced.Load())
+}

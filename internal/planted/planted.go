@@ -76,9 +76,6 @@ const (
 	// SettleLate syncs what a start found on the disk only after a library has acted on it
 	// (logstore).
 	SettleLate Bug = "settle-late"
-	// SnapshotBehindInstall lets Raft treat a snapshot that it started before an install as its
-	// latest one afterwards, which undoes the install (raftnode).
-	SnapshotBehindInstall Bug = "snapshot-behind-install"
 	// HoldOneShort keeps the log entries after a snapshot for its receiver, but not the entry at
 	// the snapshot's index, whose term the sender needs (raftnode).
 	HoldOneShort Bug = "hold-one-short"
@@ -120,6 +117,10 @@ const (
 	OldAnswer Bug = "old-answer"
 	// HoldsNeverYield keeps the log and the checkpoints for others while the disk fills up (internal/diskbudget).
 	HoldsNeverYield Bug = "holds-never-yield"
+	// ReadTrustsRaft lets a read wait for Raft's applied index in place of the store's (raftnode).
+	ReadTrustsRaft Bug = "read-trusts-raft"
+	// CutBeyondStore cuts the log up to Raft's applied index, beyond what the store has (raftnode).
+	CutBeyondStore Bug = "cut-beyond-store"
 )
 
 // These are bugs of package device. Its model test finds them.
@@ -191,9 +192,9 @@ func OfDevices() []Bug {
 	}
 }
 
-// OfSimulation returns the bugs of the server that need a fault at one instant, or disks that follow each write. Only
-// the simulation looks for them.
-func OfSimulation() []Bug { return []Bug{RepeatRefused, HoldsNeverYield} }
+// OfSimulation returns the bugs of the server that need a fault at one instant, disks that follow each write, or slow
+// applying. Only the simulation looks for them.
+func OfSimulation() []Bug { return []Bug{RepeatRefused, HoldsNeverYield, ReadTrustsRaft, CutBeyondStore} }
 
 // All returns the other planted bugs of the server in a fixed order.
 func All() []Bug {
@@ -203,7 +204,7 @@ func All() []Bug {
 		FreshOnArrival, SnapshotWithoutCursors, UngatedChange, UnreadByDevice, FanOutInTwo,
 		TrimOneTooFar, SessionForgets, TailSkip, ChangesSkip, UnreadRedacted, FalseConflict, PinAmidBatch,
 		DeleteRestarts, ImportUnchecked, AttributesReplaced, ExplainNext, BackupCutShort,
-		SnapshotBesideInstall, SettleLate, SnapshotBehindInstall, HoldOneShort, FormsAlone,
+		SnapshotBesideInstall, SettleLate, HoldOneShort, FormsAlone,
 		RolledBackUnseen, IncrementOneShort, GatewaySkip, RemovalUnheard, SessionsMixed, CrashForgetsRemoval,
 		CommitOfOtherTerm, OldAnswer,
 	}

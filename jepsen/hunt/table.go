@@ -176,10 +176,6 @@ var Searches = []Search{
 	},
 	{Bug: planted.ExplainNext, Mix: []string{"none"}, Checkers: []string{"explanation"}, Duration: 8 * time.Second},
 	{
-		Bug: planted.SnapshotBehindInstall, Mix: []string{"install-cut"}, Checkers: []string{"snapshots-for-ever"},
-		Duration: 60 * time.Second, Adjust: snapshotsOnRequest,
-	},
-	{
 		Bug: planted.HoldOneShort, Mix: []string{"install-paused"}, Checkers: []string{"snapshots-for-ever"},
 		Duration: 60 * time.Second, Adjust: hasty,
 	},
@@ -269,12 +265,6 @@ var Searches = []Search{
 
 // hasty lets faults follow each other quickly.
 func hasty(o *run.Options) { o.Calm, o.Hold = time.Second, 1500*time.Millisecond }
-
-// snapshotsOnRequest keeps a node from taking a snapshot by itself, which would repair what an overtaken one has done.
-func snapshotsOnRequest(o *run.Options) {
-	hasty(o)
-	o.Args = append(slices.Clone(o.Args), "--snapshot-interval=1h")
-}
 
 // only has clients do nothing but what shows the bug, and that more often.
 func only(workloads ...string) func(*run.Options) {

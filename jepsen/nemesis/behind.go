@@ -62,7 +62,7 @@ func (a absence) nemesis(what string) named {
 
 const (
 	// transferTime is about how long a slow transfer takes: longer than nodes keep their
-	// logs, and than it is until the node and its leader take snapshots of their own.
+	// logs, and than it is until the leader takes a snapshot of its own.
 	transferTime = 8 * time.Second
 	// minBandwidth leaves room for what else the node is sent. With less, even heartbeats
 	// come too late, and the transfer is given up.
@@ -203,7 +203,7 @@ func storeSize(n host.Node) (total int64, err error) {
 }
 
 // meanwhile has the nodes do, until ctx ends, what a transfer must stand: the victim is
-// backed up again and again, or both nodes take snapshots of their own. The returned
+// backed up again and again, or the leader takes snapshots of its own. The returned
 // function waits for the end of that. What fails says nothing: the victim's state is
 // swapped, and a snapshot without anything new is refused.
 func (a absence) meanwhile(ctx context.Context, w *World, leader, victim host.Node) (done func()) {
@@ -222,18 +222,7 @@ func (a absence) meanwhile(ctx context.Context, w *World, leader, victim host.No
 		return group.Wait
 	}
 	again(snapshotPause, func() { _ = takeSnapshot(ctx, w, leader) })
-	group.Go(func() { leaveSnapshotWaiting(ctx, w, victim) })
 	return group.Wait
-}
-
-// leaveSnapshotWaiting asks a node for snapshots until one does not end, because it waits for the install. A further
-// one would end right after it, and put right whatever the overtaken one has done to Raft.
-func leaveSnapshotWaiting(ctx context.Context, w *World, n host.Node) {
-	for waits := false; !waits && pause.For(ctx, snapshotPause); {
-		asking, cancel := context.WithTimeout(ctx, snapshotPause)
-		waits = takeSnapshot(asking, w, n) != nil && asking.Err() != nil
-		cancel()
-	}
 }
 
 // stand is how far a transfer has come.

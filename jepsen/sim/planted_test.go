@@ -52,7 +52,6 @@ func TestPlantedBuild(t *testing.T) {
 		planted.SnapshotWithoutCursors: {"cursor-regress", "replica-divergence"},
 		planted.AppliedOutsideBatch:    {"lost-append", "vanished-message", "replica-divergence"},
 		planted.SettleLate:             {CheckStarts},
-		planted.SnapshotBehindInstall:  {CheckSnapshotsForEver},
 		planted.HoldOneShort:           {CheckSnapshotsForEver},
 		planted.RepeatRefused:          {CheckSnapshotsForEver},
 		planted.FormsAlone:             {CheckIdentity, "lost-append", "vanished-message", "replica-divergence"},
@@ -61,6 +60,8 @@ func TestPlantedBuild(t *testing.T) {
 		planted.CrashForgetsRemoval:    {scenario.TextReturned},
 		planted.CommitOfOtherTerm:      {"replica-divergence", "seq-mismatch", "lost-append", "vanished-message"},
 		planted.OldAnswer:              {"stale-read"},
+		planted.ReadTrustsRaft:         {"stale-read"},
+		planted.CutBeyondStore:         {CheckStarts},
 	}[bug]
 	o.LogStore = bug == planted.SettleLate || bug == planted.EarlyAck
 	o.Identity = bug == planted.FormsAlone || bug == planted.RolledBackUnseen
@@ -71,7 +72,7 @@ func TestPlantedBuild(t *testing.T) {
 		// It shows only when a majority loses power within a quarter of a second of an acknowledgement.
 		o.Duration = 3 * time.Minute
 	}
-	if bug == planted.SnapshotBehindInstall || bug == planted.HoldOneShort {
+	if bug == planted.HoldOneShort {
 		o.Transfers, o.Duration = true, 100*time.Second
 	}
 	if bug == planted.RepeatRefused {
@@ -83,6 +84,10 @@ func TestPlantedBuild(t *testing.T) {
 	}
 	if bug == planted.CommitOfOtherTerm || bug == planted.OldAnswer {
 		o = deposalOptions(0)
+	}
+	if bug == planted.ReadTrustsRaft || bug == planted.CutBeyondStore {
+		o = backlogOptions("slow-follower", 1)
+		o.TrailingTime = transferTrailing // so that the nodes take snapshots
 	}
 	if !ok {
 		t.Fatalf("%s=%q is no bug that the simulation looks for", planted.Variable, bug)

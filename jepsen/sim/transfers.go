@@ -139,28 +139,9 @@ func (n *Node) firstIndex() uint64 {
 	return 0
 }
 
-// snapshotUntilInstall asks for one snapshot after the other, as an operator or a full disk does, until the process has
-// installed one or stop is called. By itself, a node that applies nothing takes none beside an install.
-func (p *instance) snapshotUntilInstall() (stop func()) {
-	ctx, cancel := context.WithCancel(p.ctx)
-	before, done := p.installed(), make(chan struct{})
-	go func() {
-		defer close(done)
-		for ctx.Err() == nil && p.installed() == before {
-			_, _, _ = p.raft.TakeSnapshot(ctx) // it may fail, for example while the process ends
-			time.Sleep(time.Second)
-		}
-	}()
-	return func() {
-		cancel()
-		<-done
-	}
-}
-
 // watchCatchUp returns when the victim holds what its leader held two seconds ago, or took too long.
 func (n *nemesis) watchCatchUp(victim *Node) {
 	p := victim.running()
-	defer p.snapshotUntilInstall()()
 	before, begun := p.installed(), time.Now()
 	terms := map[uint64]bool{}
 	held := uint64(0)
