@@ -5,6 +5,7 @@ package fsm
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -275,6 +276,24 @@ func TestDialogsOfANarrowPrefixCostWhatTheyAre(t *testing.T) {
 		seeks, want := b.store.Metrics().TableSeeks-before, map[string]int{"conv/39": 10, "conv/": 399}[prefix]
 		if err != nil || len(page.Dialogs) != want || page.Totals.Unread != uint64(want) || seeks > 30*uint64(want) {
 			t.Errorf("%s has %d dialogs and %+v, after %d seeks: %v", prefix, len(page.Dialogs), page.Totals, seeks, err)
+		}
+	}
+}
+
+func TestASyncOfFreshNewsReadsNoTable(t *testing.T) {
+	t.Parallel()
+	r := newSparseRoom(t, 0, nil)
+	r.repeat(3, func() []byte { return r.post("bob") })
+	all := r.readAll(query.Range{Seq: 1, Limit: 100, Tags: &tidemark.TagOptions{}})
+	for after, want := range map[tidemark.SeqID]uint64{49: 1, 50: 1, 51: 0} { // the first 50 are in a table
+		before := r.store.Metrics().TableSeeks
+		page, err := r.store.ReadSync(query.SyncQuery{
+			Positions: []query.SyncPosition{{Timeline: tagged, After: after}}, MaxBytes: 1 << 20, MaxMessages: 100,
+		})
+		r.succeed(err)
+		got, seeks := page.Timelines[0], r.store.Metrics().TableSeeks-before
+		if !reflect.DeepEqual(got.Messages, all[after:]) || got.PreviousDigest != all[after-1].Digest || seeks != want {
+			t.Errorf("after %d come %d messages, by %d seeks; want %d seeks", after, len(got.Messages), seeks, want)
 		}
 	}
 }

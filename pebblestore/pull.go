@@ -302,9 +302,12 @@ func (p *pulling) read(i, part int) (err error) {
 		}
 	}
 	v.ahead = int(min(uint64(h.Last-next)+1, uint64(p.pull.MaxMessages-len(t.Messages))))
+	// Lookups find entries that were just applied in the memtable, while a seek would visit each table on the disk.
+	v.key = appendMessageKey(v.key[:0], h.Number, next)
+	walks := !v.iter.Buffered(v.key)
 	v.key = appendMessageKey(v.key[:0], h.Number, seq)
-	ok := v.iter.SeekGE(v.key, engine.SameSeries)
-	for ; seq <= h.Last && len(t.Messages) < p.pull.MaxMessages; ok = v.toNext(seq) {
+	ok := walks && v.iter.SeekGE(v.key, engine.SameSeries)
+	for ; seq <= h.Last && len(t.Messages) < p.pull.MaxMessages; ok = walks && v.toNext(seq) {
 		if seq < next {
 			if t.PreviousDigest, err = v.digestHere(ok, h.Number, seq); err != nil {
 				return err
@@ -312,7 +315,12 @@ func (p *pulling) read(i, part int) (err error) {
 			seq++
 			continue
 		}
-		record, err := v.recordHere(ok, h.Number, seq)
+		var record []byte
+		if walks {
+			record, err = v.recordHere(ok, h.Number, seq)
+		} else {
+			record, err = v.record(h.Number, seq)
+		}
 		if err != nil {
 			return err
 		}
