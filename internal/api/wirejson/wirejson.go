@@ -1,6 +1,6 @@
 // Package wirejson writes protobuf messages as JSON, straight from their encoded form. The result is that of protojson
-// with UseProtoNames and EmitDefaultValues, without its random spaces. protojson reflects on each field of each message,
-// which takes most of the time of a large answer. It still writes the types that have a rare kind of field.
+// with UseProtoNames and EmitDefaultValues, without its random spaces. protojson reflects on each field, which would
+// take most of the time of a large answer. It only writes the types that have a rare kind of field.
 package wirejson
 
 import (
