@@ -194,7 +194,9 @@ func OfDevices() []Bug {
 
 // OfSimulation returns the bugs of the server that need a fault at one instant, disks that follow each write, or slow
 // applying. Only the simulation looks for them.
-func OfSimulation() []Bug { return []Bug{RepeatRefused, HoldsNeverYield, ReadTrustsRaft, CutBeyondStore} }
+func OfSimulation() []Bug {
+	return []Bug{RepeatRefused, HoldsNeverYield, ReadTrustsRaft, CutBeyondStore}
+}
 
 // All returns the other planted bugs of the server in a fixed order.
 func All() []Bug {
