@@ -19,8 +19,8 @@ import (
 const (
 	// firstWindow is the window after a call's second refusal. Each further refusal of that call halves it.
 	firstWindow = 8
-	// leastLimit is the lowest limit of a window.
-	leastLimit = 4
+	// firstLimit is the limit of a new line's window, and leastLimit the lowest one.
+	firstLimit, leastLimit = 128, 4
 	// doubling is the time after a refusal in which the limit doubles. It then grows faster and faster.
 	doubling = 3 * time.Second
 	// calm is the time after a refusal from which new calls do not join a line in which nobody waits.
@@ -196,7 +196,7 @@ func (r *retrier) keepPlace(ctx context.Context, f *failure) {
 		return
 	}
 	if p.line == nil {
-		all.move(p, cmp.Or(all.byKey[key], &line{key: key, window: firstWindow, limit: math.Inf(1)}))
+		all.move(p, cmp.Or(all.byKey[key], &line{key: key, window: firstWindow, limit: firstLimit}))
 	}
 	l := p.line
 	if p.round == l.round && l.window > firstWindow { // a node that refuses everything says nothing about its limit

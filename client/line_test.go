@@ -25,7 +25,8 @@ import (
 var ofConversation = []string{"scope", "conversation"}
 
 func overloaded(metadata ...string) error {
-	return reasoned(codes.ResourceExhausted, "OVERLOADED", 100*time.Millisecond+rand.N(50*time.Millisecond), metadata...)
+	delay := 100*time.Millisecond + rand.N(50*time.Millisecond)
+	return reasoned(codes.ResourceExhausted, "OVERLOADED", delay, metadata...)
 }
 
 // dialModel returns a client whose calls of UpdateTimeline and GetTimeline reach serve in place of a node.

@@ -5,6 +5,7 @@ import type { Failure } from "./failure.js";
 import { type Signals, within } from "./nodes.js";
 
 const firstWindow = 8;
+const firstLimit = 128;
 const leastLimit = 4;
 const doublingMs = 3000;
 const calmMs = 10_000;
@@ -21,7 +22,7 @@ export class Line {
   sent = 0;
   began = 0;
   window = firstWindow;
-  limit = Infinity;
+  limit = firstLimit;
   lastTurnMs = 0;
 
   constructor(

@@ -3,7 +3,6 @@
 import asyncio
 import bisect
 import itertools
-import math
 import time
 from dataclasses import dataclass, field
 from typing import NamedTuple
@@ -12,6 +11,7 @@ from . import errors
 from ._failure import Failure
 
 _FIRST_WINDOW = 8
+_FIRST_LIMIT = 128
 _LEAST_LIMIT = 4
 _DOUBLING = 3.0
 _CALM = 10.0
@@ -42,7 +42,7 @@ class Line:
     sent: int = 0
     began: float = 0
     window: int = _FIRST_WINDOW
-    limit: float = math.inf
+    limit: int = _FIRST_LIMIT
     last_turn: float = 0
 
     def serve(self) -> None:

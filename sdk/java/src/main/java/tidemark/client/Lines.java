@@ -18,6 +18,7 @@ import java.util.function.Supplier;
  */
 final class Lines {
   private static final int FIRST_WINDOW = 8;
+  private static final int FIRST_LIMIT = 128;
   private static final int LEAST_LIMIT = 4;
   private static final double DOUBLING_NANOS = 3e9;
   private static final double CALM_NANOS = 10e9;
@@ -50,7 +51,7 @@ final class Lines {
     long began;
     TidemarkException refusal;
     long window = FIRST_WINDOW;
-    double limit = Double.POSITIVE_INFINITY;
+    int limit = FIRST_LIMIT;
     long lastTurn;
 
     Line(List<String> key) {
