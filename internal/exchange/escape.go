@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"encoding/binary"
 	"fmt"
 	"unicode"
 	"unicode/utf16"
@@ -15,6 +16,14 @@ func EscapeControls(text []byte) []byte {
 	var escaped []byte
 	copied := 0
 	for i := 0; i < len(text); {
+		if len(text)-i >= 8 {
+			// A byte is below 0x7f if its high bit is clear both before and after an increment.
+			const ones = 0x0101010101010101
+			if eight := binary.LittleEndian.Uint64(text[i:]); (eight|(eight+ones))&(ones<<7) == 0 {
+				i += 8
+				continue
+			}
+		}
 		if text[i] < 0x7f {
 			i++
 			continue

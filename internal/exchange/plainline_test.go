@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 )
@@ -50,5 +51,16 @@ func TestPlainLinesAreThoseOfEncodingJSON(t *testing.T) {
 	}
 	if plain != 1700 {
 		t.Errorf("%d lines were plain, want 1700", plain)
+	}
+}
+
+func TestControlsAreEscapedAtEachOffset(t *testing.T) {
+	for n := range 20 {
+		before, after := strings.Repeat("~", n), strings.Repeat("a", 20-n)
+		for control, want := range map[string]string{"\x7f": `\u007f`, "\u0085": `\u0085`, "\xff": "\xff"} {
+			if got := string(EscapeControls([]byte(before + control + after))); got != before+want+after {
+				t.Errorf("got %q", got)
+			}
+		}
 	}
 }
