@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"tidemark"
@@ -57,4 +58,33 @@ func testTailKeepsItsReaders(t *testing.T) {
 	if !slices.Equal(got[bob], []tidemark.SeqID{2, 3, 4, 5}) || !errors.Is(ended[bob], tidemark.ErrPermissionDenied) {
 		t.Errorf("bob got %v, and then %v", got[bob], ended[bob])
 	}
+}
+
+func TestTailOfANodeThatLacksTheJoinShowsNothingBeforeIt(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		cluster := rpctest.Start(t, 3, rpctest.Options{})
+		late := cluster.Followers()[0]
+		c, atLate := dialReal(t, []string{cluster.Leader().Address}), dialReal(t, []string{late.Address}, client.WithoutDiscovery())
+		join := func(user tidemark.Principal) {
+			must.Get(c.SetParticipants(t.Context(), "conv/1", tidemark.ParticipantChange{Add: []tidemark.Join{{User: user}}}))
+			must.Get(c.Append(t.Context(), client.Draft{Timeline: "conv/1", Sender: "ann"}))
+		}
+		join("ann")
+		cluster.WaitApplied()
+		late.Isolate()
+		join("bob")
+		tail := must.Get(atLate.Tail())
+		defer tail.Close()
+		must.Get(tail.Follow("conv/1", client.FollowAs("bob")))
+		synctest.Wait()
+		late.Heal()
+		for {
+			if event := must.Get(tail.Next(t.Context())); event.Err != nil || len(event.Messages) > 0 {
+				if event.Err != nil || event.Messages[0].SeqID != 2 {
+					t.Errorf("bob got %v, %v", event.Messages, event.Err)
+				}
+				return
+			}
+		}
+	})
 }

@@ -50,6 +50,10 @@ func (t *tailStream) readAllowed(
 	if err != nil {
 		return query.Page{}, nil, err
 	}
+	// A node that has not applied the join would take the user for a stranger, whom this binding shows everything.
+	if !s.begun && t.bindingOf(s, before) == query.IfKnown && t.waitsForNode(s) {
+		return query.Page{}, nil, nil
+	}
 	sight := see(t.ctx, before, s.reader)
 	page, err := t.readPage(sight, s, limit, memory)
 	if errors.Is(err, tidemark.ErrPermissionDenied) {
