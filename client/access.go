@@ -146,7 +146,7 @@ func (a *Access) Records(ctx context.Context, kind pb.AccessKind, owner string) 
 	return func(yield func(*pb.AccessRecord, error) bool) {
 		request := &pb.ListAccessRequest{Kind: kind, Owner: owner, PageSize: tidemark.MaxListItems}
 		for {
-			reply, err := do(ctx, a.c, call{name: "ListAccess"},
+			reply, err := do(ctx, a.c, call{name: "ListAccess", request: request},
 				func(ctx context.Context, node *endpoint) (*pb.ListAccessResponse, error) {
 					return node.access.ListAccess(ctx, request)
 				})
@@ -222,7 +222,8 @@ func (a *Access) DecideAs(
 	ctx context.Context, reader tidemark.ReaderID, p tidemark.Principal, id tidemark.TimelineID,
 ) (Decision, error) {
 	request := &pb.CanRequest{Principal: string(p), Timeline: string(id), Reader: string(reader)}
-	reply, err := do(ctx, a.c, call{name: "Can"}, func(ctx context.Context, node *endpoint) (*pb.CanResponse, error) {
+	kind := call{name: "Can", request: request}
+	reply, err := do(ctx, a.c, kind, func(ctx context.Context, node *endpoint) (*pb.CanResponse, error) {
 		return node.access.Can(ctx, request)
 	})
 	return Decision{

@@ -11,7 +11,7 @@ import (
 )
 
 // Caller makes calls with the token of one user, on the connections of a client. A backend checks its callers in that
-// way, and searches with their rights. Streams are shared, so they always sign in as the client.
+// way, and searches with their rights. Appends and tails share streams, so they always sign in as the client.
 type Caller struct {
 	c     *Client
 	token string

@@ -59,6 +59,8 @@ func New(endpoints []string, opts ...Option) (*Client, error) {
 		return nil, err
 	}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
+	nodes.silence.nodes, nodes.silence.closed = nodes, c.ctx
+	context.AfterFunc(c.ctx, nodes.silence.kick)
 	c.closing, c.close = context.WithCancel(c.ctx)
 	c.appends = newPipeline(c)
 	go c.appends.run()

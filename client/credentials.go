@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"net"
 	"strings"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
@@ -14,6 +15,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
+	"tidemark/internal/api/multiplex"
+	"tidemark/internal/socket"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -47,13 +50,24 @@ func WithTokenSource(source TokenSource) Option {
 // credentials returns the options of gRPC by which connections are encrypted and calls signed in.
 func (o *options) credentials() []grpc.DialOption {
 	if o.tls == nil {
-		return []grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials())}
+		return []grpc.DialOption{grpc.WithTransportCredentials(cheapSockets{insecure.NewCredentials()})}
 	}
-	dial := []grpc.DialOption{grpc.WithTransportCredentials(credentials.NewTLS(o.tls))}
+	dial := []grpc.DialOption{grpc.WithTransportCredentials(cheapSockets{credentials.NewTLS(o.tls)})}
 	if o.tokens != nil {
 		dial = append(dial, grpc.WithPerRPCCredentials(bearer{o.tokens}))
 	}
 	return dial
+}
+
+// cheapSockets puts package socket below a connection. A dialer could do that too, but gRPC then uses no proxy.
+type cheapSockets struct {
+	credentials.TransportCredentials
+}
+
+func (c cheapSockets) ClientHandshake(
+	ctx context.Context, authority string, raw net.Conn,
+) (net.Conn, credentials.AuthInfo, error) {
+	return c.TransportCredentials.ClientHandshake(ctx, authority, socket.Wrap(raw))
 }
 
 // bearer implements credentials.PerRPCCredentials.
@@ -73,11 +87,47 @@ func (b bearer) GetRequestMetadata(ctx context.Context, _ ...string) (map[string
 }
 
 func authorization(token string) (map[string]string, error) {
-	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return nil, unauthenticated("UNAUTHENTICATED", nil,
-			"the token is empty, or has spaces or characters that are not ASCII")
+	if err := checkToken(token); err != nil {
+		return nil, err
 	}
 	return map[string]string{"authorization": "Bearer " + token}, nil
+}
+
+func checkToken(token string) error {
+	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return unauthenticated("UNAUTHENTICATED", nil, "the token is empty, or has spaces or characters that are not ASCII")
+	}
+	return nil
+}
+
+func init() {
+	multiplex.Option = func(shared *multiplex.Client) any { return Option(func(o *options) { o.shared = shared }) }
+}
+
+// streamCredentials implements multiplex.Credentials. It decides as bearer and callerBearer do.
+type streamCredentials struct{ *options }
+
+func (s streamCredentials) Token(ctx context.Context, method string) (_ *string, err error) {
+	token, ofCaller := ctx.Value(callerBearer{}).(string)
+	if !ofCaller {
+		if s.tokens == nil {
+			return nil, nil
+		}
+		ctx = credentials.NewContextWithRequestInfo(ctx, credentials.RequestInfo{Method: method})
+		if token, err = s.tokens(ctx); err != nil {
+			return nil, sourceFailed(ctx, err)
+		}
+	}
+	return new(token), checkToken(token)
+}
+
+func (streamCredentials) AreOwn(ctx context.Context) bool { return ctx.Value(callerBearer{}) == nil }
+
+func (s streamCredentials) PerCall() int {
+	if s.tokens != nil {
+		return 1 + len(s.callerCredentials())
+	}
+	return len(s.callerCredentials())
 }
 
 // tokenSourceKey marks the metadata of a CREDENTIALS_ENDED that stands for errNoToken.

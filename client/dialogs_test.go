@@ -140,7 +140,7 @@ func testRealDialogsStayAtOneNode(t *testing.T) {
 		if a.Operation == "ListDialogs" || a.Operation == "SyncDialogs" {
 			asked[a.Endpoint] = true
 		}
-	}))
+	}), client.WithConsistency(client.Session())) // a linearizable read prefers the leader
 	mustAppend(t, c, draft("m"))
 	for range 3 {
 		_, listed := c.ListDialogs(testContext(t), "bob", "")

@@ -21,6 +21,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/affinity"
+	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/roundtrip"
 	pb "tidemark/rpc/tidemarkv1"
@@ -80,12 +81,14 @@ type endpoint struct {
 type endpoints struct {
 	options *options
 	dial    []grpc.DialOption
+	shared  *multiplex.Client
 	// ctx ends with Close of the client, and ends the probes.
 	ctx    context.Context
 	cancel context.CancelFunc
 	probes sync.WaitGroup
 	// statusTimes is how long each address takes to report its status. That includes a round trip between the nodes.
 	statusTimes roundtrip.Table
+	silence     silenceWatch
 
 	mu    sync.Mutex
 	given []*endpoint
@@ -107,9 +110,14 @@ type endpoints struct {
 func newEndpoints(addresses []string, o *options) (*endpoints, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	e := &endpoints{
-		options: o, dial: dialOptions(o), ctx: ctx, cancel: cancel,
+		options: o, shared: o.shared, ctx: ctx, cancel: cancel,
 		changed: make(chan struct{}), elected: make(chan struct{}),
 	}
+	if e.shared == nil {
+		e.shared = multiplex.New(streamCredentials{o})
+	}
+	e.shared.Nodes = e.working
+	e.dial = append(dialOptions(o), grpc.WithChainUnaryInterceptor(e.shared.Intercept))
 	for i, address := range addresses {
 		if address == "" {
 			e.close()
@@ -195,6 +203,7 @@ func (e *endpoints) close() {
 	e.mu.Unlock()
 	e.cancel()
 	e.probes.Wait()
+	e.shared.Close()
 	for _, node := range nodes {
 		// Close fails only if it is already closed.
 		_ = node.conn.Close()
@@ -253,6 +262,40 @@ func (e *endpoints) anyLocked() *endpoint {
 		}
 	}
 	return best
+}
+
+// reader returns the leader for a linearizable read, or nil if it is unknown or busy. The client prefers a leader only on
+// a shared stream, because no other answer says that it is busy.
+func (e *endpoints) reader() *endpoint {
+	if !e.shared.InUse() {
+		return nil
+	}
+	e.watchLeader()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	leader := e.knownLeaderLocked()
+	if !e.options.discovery {
+		leads := func(node *endpoint) bool { return !node.bad && e.shared.Leads(node.conn.link().ClientConn) }
+		if i := slices.IndexFunc(e.given, leads); i >= 0 {
+			leader = e.given[i]
+		}
+	}
+	if leader == nil || !e.shared.HasRoom(leader.conn.link().ClientConn) {
+		return nil
+	}
+	return leader
+}
+
+// working returns the connections of the endpoints that are not bad.
+func (e *endpoints) working() (conns []*grpc.ClientConn) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, node := range slices.Concat(e.given, e.discovered) {
+		if !node.bad {
+			conns = append(conns, node.conn.link().ClientConn)
+		}
+	}
+	return conns
 }
 
 // writer returns the leader if it is known, and any endpoint otherwise.

@@ -96,7 +96,8 @@ func explainedUserOf(u *pb.ExplainedUser) *ExplainedUser {
 }
 
 func (c *Client) explain(ctx context.Context, request *pb.ExplainRequest) (Explanation, error) {
-	return do(ctx, c, call{name: "Explain"}, func(ctx context.Context, node *endpoint) (e Explanation, err error) {
+	kind := call{name: "Explain", request: request}
+	return do(ctx, c, kind, func(ctx context.Context, node *endpoint) (e Explanation, err error) {
 		var reply pb.ExplainResponse
 		with := singleReply{field: wire.ExplainMessage, rest: &reply}
 		err = node.conn.Invoke(ctx, pb.TimelineService_Explain_FullMethodName, request, &with, withMessages...)

@@ -22,6 +22,7 @@ import (
 // UpdateBlocks, ListBlocks, Signal and GetPresence. For any other its error wraps [tidemark.ErrInvalid].
 func (c *Client) Forward(ctx context.Context, method string, request, reply proto.Message) error {
 	kind := call{name: path.Base(method), repeatable: true, forwarded: true, first: forwarding.AttemptOf(ctx)}
+	kind.request = request
 	switch request := request.(type) {
 	case *pb.AppendRequest, *pb.ReviseRequest, *pb.UpdateDialogsRequest, *pb.UpdateBlocksRequest:
 		kind.write = true

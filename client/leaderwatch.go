@@ -14,7 +14,7 @@ import (
 const (
 	// leaderService is the service of the gRPC health protocol that is SERVING on the leader.
 	leaderService = "tidemark.v1.Leader"
-	// suspectAfter is how long a node may leave a write unanswered before the client believes
+	// suspectAfter is how long a node may leave a call unanswered before the client believes
 	// another node that claims to lead.
 	suspectAfter = 250 * time.Millisecond
 	// suspectLook is how often a stream checks for answers.
@@ -35,6 +35,7 @@ func (e *endpoints) setLeader(node *endpoint) {
 	e.leader = node
 	close(e.changed)
 	e.changed = make(chan struct{})
+	e.silence.kick()
 }
 
 // leaderChanged returns a channel that is closed at the next change of the leader.
@@ -163,26 +164,6 @@ func (e *endpoints) setRole(node *endpoint, reports, leads bool) {
 // reported that too. The caller holds mu.
 func (e *endpoints) knowsBetter(named *endpoint) bool {
 	return e.leader != nil && e.leader != named && e.leader.leads && !e.leader.bad && named.reportsRole
-}
-
-// supersede cancels a call with errSuperseded if node leaves it unanswered and another node leads.
-// The returned function stops that.
-func (e *endpoints) supersede(ctx context.Context, node *endpoint, cancel context.CancelCauseFunc) (stop func() bool) {
-	timer := time.AfterFunc(suspectAfter, func() {
-		for {
-			changed := e.leaderChanged()
-			if leader := e.knownLeader(); leader != nil && leader != node {
-				cancel(errSuperseded)
-				return
-			}
-			select {
-			case <-changed:
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
-	return timer.Stop
 }
 
 // follow ends the stream when another node leads. It ends it at once if this node owes no answers,

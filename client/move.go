@@ -104,6 +104,7 @@ func (e *endpoints) move(node *endpoint, next *link, id string) bool {
 		return false
 	}
 	former := node.conn.replace(next)
+	e.silence.kick()
 	e.probes.Go(func() { former.closeWhenIdle(e.ctx) })
 	node.id, node.bad, node.suspectedUntil = id, false, time.Time{}
 	node.reportsRole, node.leads = false, false

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
+	"tidemark/internal/api/multiplex"
 )
 
 // Option changes the behaviour of a [Client]. The defaults suit most programs.
@@ -32,6 +33,8 @@ type options struct {
 	drainTimeout     time.Duration
 	inFlightMessages int
 	inFlightBytes    int
+	// shared is nil unless a gateway brings its own.
+	shared *multiplex.Client
 }
 
 func defaultOptions() options {
@@ -62,6 +65,11 @@ func WithLogger(logger *slog.Logger) Option {
 }
 
 // WithDialOptions adds gRPC options for every connection, after the client's own.
+//
+// Small calls share one stream to each node. Unary interceptors still see each call, and the stream carries a W3C trace
+// context that they add. A call is a gRPC call of its own if they add any other header, or if the options have
+// credentials for each call, a stats handler or a compressor. That is slower, and a linearizable read then takes two
+// round trips.
 func WithDialOptions(dial ...grpc.DialOption) Option {
 	return func(o *options) { o.dialOptions = append(o.dialOptions, dial...) }
 }

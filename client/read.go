@@ -238,7 +238,7 @@ func startBefore(seq tidemark.SeqID) *pb.ReadRequest_BeforeSeqId {
 // read fetches one page. A request with an acknowledgement is a write. It is repeatable because
 // acknowledgements only move cursors forward.
 func (c *Client) read(ctx context.Context, request *pb.ReadRequest) (*Page, error) {
-	kind := call{name: "Read", write: request.GetAck() != nil, repeatable: true}
+	kind := call{name: "Read", write: request.GetAck() != nil, repeatable: true, request: request}
 	return do(ctx, c, kind, func(ctx context.Context, node *endpoint) (*Page, error) {
 		var reply readReply
 		err := node.conn.Invoke(ctx, pb.TimelineService_Read_FullMethodName, request, &reply, withMessages...)
@@ -303,7 +303,8 @@ func (c *Client) GetByIDAs(
 
 func (c *Client) get(ctx context.Context, request *pb.GetRequest, given []Consistency) (Message, error) {
 	request.Consistency = c.requestConsistency(given...)
-	return do(ctx, c, call{name: "Get"}, func(ctx context.Context, node *endpoint) (Message, error) {
+	kind := call{name: "Get", request: request}
+	return do(ctx, c, kind, func(ctx context.Context, node *endpoint) (Message, error) {
 		var reply pb.GetResponse
 		with := singleReply{field: wire.GetMessage, rest: &reply}
 		err := node.conn.Invoke(ctx, pb.TimelineService_Get_FullMethodName, request, &with, withMessages...)

@@ -9,9 +9,11 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"tidemark"
 	"tidemark/internal/api/forwarding"
+	"tidemark/internal/api/multiplex"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -64,7 +66,8 @@ type call struct {
 	node *endpoint
 	// first, if not nil, is an attempt that the caller has made itself.
 	first *forwarding.Attempt
-	// request, if not nil, tells which conversation and sender a refusal may concern.
+	// request, if not nil, tells which conversation and sender a refusal may concern, and whether the call is a
+	// linearizable read.
 	request any
 	// ticket is the call's place among all calls of the client. 0 stands for a new call.
 	ticket uint64
@@ -117,7 +120,7 @@ func (r *retrier) afterFailure(ctx context.Context, node *endpoint, f *failure) 
 		asked = 0
 	}
 	var early <-chan struct{}
-	if call.write {
+	if call.write || r.superseded {
 		early = c.nodes.otherLeads(node, f, r.wait.failures)
 	}
 	c.sleep(ctx, r.wait.next(asked), early)
@@ -161,6 +164,8 @@ type retrier struct {
 	wait backoff
 	// place is nil until the call has met a line or a refusal.
 	place *place
+	// toLeader says that the attempt is meant for the leader, and superseded that another one has ended the last attempt.
+	toLeader, superseded bool
 	// timeouts counts the attempts that took too long.
 	timeouts int
 	// maybe reports whether an earlier attempt may have been applied.
@@ -195,16 +200,23 @@ func (r *retrier) skipLastMoment(ctx context.Context) {
 }
 
 func (r *retrier) choose(ctx context.Context) *endpoint {
-	switch {
-	case r.call.node != nil:
+	if r.call.node != nil {
 		return r.call.node
-	case r.call.write && !r.call.named:
+	}
+	if r.toLeader = (r.call.write && !r.call.named) || r.superseded; r.toLeader {
+		r.c.nodes.watchLeader()
 		return r.c.nodes.writer()
-	case r.wait.failures == 0:
-		return r.c.nodes.preferred(ctx)
-	default:
+	}
+	if r.wait.failures > 0 {
 		return r.c.nodes.any()
 	}
+	if multiplex.IsLinearizable(r.call.request) {
+		if leader := r.c.nodes.reader(); leader != nil {
+			r.toLeader = true
+			return leader
+		}
+	}
+	return r.c.nodes.preferred(ctx)
 }
 
 // once makes one attempt.
@@ -220,32 +232,17 @@ func once[T any](
 			})
 		}
 	}()
-	patient, enough := context.WithTimeout(ctx, r.patience(ctx, node))
-	defer enough()
-	attemptCtx, cancel := context.WithCancelCause(patient)
-	defer cancel(nil)
-	defer context.AfterFunc(r.c.ctx, func() { cancel(ErrClosed) })()
 	link := node.conn.link()
-	if r.call.node == nil {
-		defer time.AfterFunc(r.c.options.suspicion(), node.suspect).Stop()
-		if !r.call.write || r.call.repeatable {
-			defer context.AfterFunc(link.retired, func() { cancel(errMoved) })()
-		}
-	}
-	if r.call.write && r.call.node == nil && !r.call.named {
-		r.c.nodes.watchLeader()
-		if r.call.repeatable { // otherwise the outcome would be unknown
-			defer r.c.nodes.supersede(attemptCtx, node, cancel)()
-		}
-	}
+	attemptCtx := r.watch(ctx, node, link, begin)
+	defer r.c.nodes.silence.end(attemptCtx)
 	if err := r.c.connect(attemptCtx, node); err != nil {
 		f = unreachable(node.address, err)
-	} else if result, err = attempt(attemptCtx, node); err != nil {
-		f = understand(node.address, err)
-	} else {
+	} else if result, err = attempt(attemptCtx, node); err == nil {
 		return result, nil
+	} else if f = understand(node.address, err); f.code == codes.Canceled && attemptCtx.Err() != nil {
+		f = understand(node.address, status.FromContextError(attemptCtx.Err()).Err()) // gRPC sees no deadline pass
 	}
-	if errors.Is(context.Cause(attemptCtx), errSuperseded) {
+	if r.superseded = errors.Is(context.Cause(attemptCtx), errSuperseded); r.superseded {
 		r.c.nodes.doubt(node)
 		return result, f
 	}
@@ -269,6 +266,19 @@ func once[T any](
 		r.c.nodes.failed(node, f)
 	}
 	return result, f
+}
+
+// watch returns the context of an attempt. silenceWatch.end must follow.
+func (r *retrier) watch(ctx context.Context, node *endpoint, link *link, began time.Time) *attemptContext {
+	a := &attemptContext{node: node, began: began, deadline: began.Add(r.patience(ctx, node))}
+	if r.call.node == nil {
+		a.suspectAt = began.Add(r.c.options.suspicion())
+		if !r.call.write || r.call.repeatable { // otherwise the outcome would be unknown
+			a.link, a.follows = link, r.toLeader
+		}
+	}
+	r.c.nodes.silence.begin(ctx, a)
+	return a
 }
 
 // givenUp reports whether the caller waits no longer. gRPC goes by the clock, and may fail an attempt before the

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"time"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -96,7 +97,11 @@ func (s *Sessions) Attach(ctx context.Context, g Gateway) {
 }
 
 func (s *Sessions) attach(ctx context.Context, node *endpoint, g Gateway) (answered int, f *failure) {
-	ctx, cancel := context.WithCancelCause(ctx)
+	s.c.nodes.watchLeader()
+	attempt := &attemptContext{node: node, follows: true, began: time.Now()}
+	s.c.nodes.silence.begin(ctx, attempt)
+	defer s.c.nodes.silence.end(attempt)
+	ctx, cancel := attempt, attempt.cancel
 	var speaking chan struct{}
 	defer func() {
 		if errors.Is(context.Cause(ctx), errSuperseded) {
@@ -106,8 +111,6 @@ func (s *Sessions) attach(ctx context.Context, node *endpoint, g Gateway) (answe
 			<-speaking
 		}
 	}()
-	s.c.nodes.watchLeader()
-	defer s.c.nodes.supersede(ctx, node, cancel)()
 	if err := s.c.connect(ctx, node); err != nil {
 		return 0, unreachable(node.address, err)
 	}

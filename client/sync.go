@@ -122,7 +122,7 @@ func (c *Client) Sync(ctx context.Context, request SyncRequest, consistency ...C
 	}
 	sent := request.request()
 	sent.Consistency = c.requestConsistency(consistency...)
-	kind := call{name: "Sync", write: len(request.Acks) > 0, repeatable: true}
+	kind := call{name: "Sync", write: len(request.Acks) > 0, repeatable: true, request: sent}
 	maybe := false
 	return do(ctx, c, kind, func(ctx context.Context, node *endpoint) (*Synced, error) {
 		var reply syncReply

@@ -64,9 +64,8 @@ func connect(o Options) (c *cluster, err error) {
 		return nil, err
 	}
 	c.shared = multiplex.NewClient(tokenKey{})
-	options = append(options, client.WithDialOptions(grpc.WithChainUnaryInterceptor(c.shared.Intercept)))
+	options = append(options, multiplex.Option(c.shared).(client.Option))
 	if c.devices, err = client.New(o.Endpoints, options...); err != nil {
-		c.shared.Close()
 		return nil, errors.Join(err, c.own.Close())
 	}
 	return c, nil
@@ -74,7 +73,6 @@ func connect(o Options) (c *cluster, err error) {
 
 func (c *cluster) close() {
 	_, _ = c.own.Close(), c.devices.Close() // both always return nil
-	c.shared.Close()
 	c.searches.close()
 }
 

@@ -26,6 +26,8 @@ type metrics struct {
 	forwarded, refused   *prometheus.CounterVec
 	panics               prometheus.Counter
 	backupsStalled       prometheus.Counter
+
+	unconfirmedReads, repeatedReads prometheus.Counter
 }
 
 // methodMetrics are those of one method.
@@ -81,8 +83,21 @@ func newMetrics() *metrics {
 		backupsStalled: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "tidemark_rpc_backups_stalled_total", Help: "Backups that were ended because they made no progress.",
 		}),
+		unconfirmedReads: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "tidemark_rpc_reads_unconfirmed_total",
+			Help: "Linearizable reads that the leader answered without a round, because the client asks the voters.",
+		}),
+		repeatedReads: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "tidemark_rpc_reads_repeated_total",
+			Help: "Reads that a client repeated because no majority had confirmed the first answer in time.",
+		}),
 		methods: make(map[string]*methodMetrics),
 	}
+	m.addSeries()
+	return m
+}
+
+func (m *metrics) addSeries() {
 	for _, limit := range service.LimitNames {
 		m.refused.WithLabelValues(limit) // Prometheus sees no increase in the first sample of a series
 	}
@@ -94,13 +109,15 @@ func newMetrics() *metrics {
 			m.addMethod(service.ServiceName, stream.StreamName)
 		}
 	}
-	m.addMethod(multiplexpb.MultiplexService_ServiceDesc.ServiceName, "Multiplex")
-	return m
+	for _, stream := range multiplexpb.MultiplexService_ServiceDesc.Streams {
+		m.addMethod(multiplexpb.MultiplexService_ServiceDesc.ServiceName, stream.StreamName)
+	}
 }
 
 func (m *metrics) collectors() []prometheus.Collector {
 	return []prometheus.Collector{
 		m.calls, m.seconds, m.messages, m.appended, m.duplicates, m.forwarded, m.refused, m.panics, m.backupsStalled,
+		m.unconfirmedReads, m.repeatedReads,
 	}
 }
 

@@ -26,7 +26,7 @@ type frameWrite struct {
 }
 
 // writeTogether is multiplex.Handler.Write. A request that cannot be parsed goes alone, and gets its error there.
-func (m multiplexServer) writeTogether(ctx context.Context, calls []*multiplex.Call) {
+func (m *multiplexServer) writeTogether(ctx context.Context, calls []*multiplex.Call) {
 	s, began := m.server, time.Now()
 	writes, grouped := make([]frameWrite, len(calls)), make([]*service.GroupedWrite, 0, len(calls))
 	defer func() {

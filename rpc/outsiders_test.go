@@ -70,6 +70,7 @@ var heavyRequests = map[string][]string{
 	"UpdateBlocks":  {`{"user": "u1", "block": ` + many(100, `"#`+strings.Repeat("x", 200)+`"`) + `}`},
 
 	// The shared stream of gateways is among appendRoutes.
+	"Share":     nil,
 	"Multiplex": nil, "Attach": nil, "Signal": nil, "GetPresence": nil, "CloseSession": nil, "ListSessions": nil,
 	"Get": nil, "Verify": nil, "Tail": nil, "Explain": nil, "Changes": nil, "ListCursors": nil, "SetRecipients": nil,
 	"ListParticipants": nil, "ListDialogs": nil, "SyncDialogs": nil, "GetUnread": nil, "CountTags": nil,

@@ -204,6 +204,7 @@ var callRules = []callRule{
 	{"Signal", `{"timelines": ["conv/1"], "sender": "bob"}`, "append append-as"},
 	{"Attach", `{"gateway": "g"}`, "append@presence/ append-as@presence/"},
 	{"Multiplex", `{"calls": [{"id": 1, "method": "none"}]}`, "append@presence/ append-as@presence/"},
+	{"Share", `{"calls": [{"id": 1, "by_certificate": true, "method": "none"}]}`, ""},
 	{"GetPresence", `{"users": ["bob"]}`, ""},
 	{"CloseSession", `{"user": "bob", "device": "phone"}`, "admin"},
 	{"ListSessions", `{"user": "ME"}`, "audit"},

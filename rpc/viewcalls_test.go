@@ -119,6 +119,7 @@ var viewExcuses = []struct{ methods, fields, reason string }{
 	{"CloseSession", "user", "the user selects sessions for an operator"},
 	{"Attach", "sender user", "only gateways attach"},
 	{"Multiplex", "", "it carries the other calls to the same handlers"},
+	{"Share", "", "it carries the other calls to the same handlers"},
 	{"GetTimeline ListTimelines Verify", "", "they name nobody, and show no content"},
 	{"SetRecipients ListRecipients UpdateTimeline", "", "they are the frontend's own decisions about a timeline"},
 	{"Changes Trim DeleteTimeline SetPolicy ListPolicies", "", "they are for services"},

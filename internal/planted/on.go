@@ -18,7 +18,7 @@ func choose() Bug {
 		return ""
 	}
 	known := slices.Concat(All(), OfDevices(), OfHooks(), OfArchive(), OfSimulation(), OfStore(), OfViews(),
-		[]Bug{UnlockedPool})
+		OfReads(), []Bug{UnlockedPool})
 	if !slices.Contains(known, bug) {
 		fmt.Fprintf(os.Stderr, "tidemark: %s=%s: there is no such bug; there are %v\n", Variable, bug, All())
 		os.Exit(2)

@@ -1,6 +1,7 @@
 package rpctest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -16,14 +17,14 @@ type links struct {
 
 	mu    sync.Mutex
 	names map[string]string // by address
-	off   map[string]bool
+	off   map[string]error  // what a dial returns, by the name of the node that is cut off
 	open  map[net.Conn][2]string
 }
 
 type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
 
 func newLinks(dial dialFunc) *links {
-	return &links{dial: dial, names: map[string]string{}, off: map[string]bool{}, open: map[net.Conn][2]string{}}
+	return &links{dial: dial, names: map[string]string{}, off: map[string]error{}, open: map[net.Conn][2]string{}}
 }
 
 func (l *links) name(address, id string) {
@@ -35,8 +36,8 @@ func (l *links) name(address, id string) {
 // dialer dials for one node.
 func (l *links) dialer(from string) dialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		if l.isOff(from, address) {
-			return nil, errCut
+		if err := l.obstacle(from, address); err != nil {
+			return nil, err
 		}
 		conn, err := l.dial(ctx, network, address)
 		if err != nil {
@@ -45,18 +46,18 @@ func (l *links) dialer(from string) dialFunc {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		to := l.names[address]
-		if l.off[from] || l.off[to] {
-			return nil, errors.Join(errCut, conn.Close())
+		if err := cmp.Or(l.off[from], l.off[to]); err != nil {
+			return nil, errors.Join(err, conn.Close())
 		}
 		l.open[conn] = [2]string{from, to}
 		return &link{Conn: conn, links: l}, nil
 	}
 }
 
-func (l *links) isOff(from, address string) bool {
+func (l *links) obstacle(from, address string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.off[from] || l.off[l.names[address]]
+	return cmp.Or(l.off[from], l.off[l.names[address]])
 }
 
 // link forgets itself when it is closed.
@@ -72,10 +73,10 @@ func (c *link) Close() error {
 	return c.Conn.Close()
 }
 
-func (l *links) cut(id string) {
+func (l *links) cut(id string, why error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.off[id] = true
+	l.off[id] = why
 	for conn, ends := range l.open {
 		if ends[0] == id || ends[1] == id {
 			conn.Close()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"syscall"
 	"time"
 
 	"google.golang.org/grpc"
@@ -221,7 +222,7 @@ func (n *Node) Stop() {
 // connections break, and nothing is handed over or answered.
 func (n *Node) Crash() {
 	n.cluster.tb.Helper()
-	n.cluster.links.cut(n.ID)
+	n.cluster.links.cut(n.ID, errCut)
 	defer n.cluster.links.heal(n.ID)
 	n.end(node.ErrAbort)
 }
@@ -252,9 +253,13 @@ func (n *Node) Alter(change func(*pebblestore.Batch)) {
 }
 
 // Isolate cuts the node off from the other nodes, but not from clients.
-func (n *Node) Isolate() { n.cluster.links.cut(n.ID); n.isolated = true }
+func (n *Node) Isolate() { n.cluster.links.cut(n.ID, errCut); n.isolated = true }
 
-// Heal ends Isolate.
+// Refuse is Isolate by a firewall that refuses connections. The others take the node for dead, and replace it as their
+// leader long before it notices.
+func (n *Node) Refuse() { n.cluster.links.cut(n.ID, syscall.ECONNREFUSED); n.isolated = true }
+
+// Heal ends Isolate and Refuse.
 func (n *Node) Heal() { n.cluster.links.heal(n.ID); n.isolated = false }
 
 // end closes the node, abruptly if the cause is node.ErrAbort.

@@ -60,3 +60,23 @@ func (n *Node) restoreStore(putBack func() error) (err error) {
 	}
 	return p.Directory.FinishRestore()
 }
+
+// KeepImage restarts a node in virtual time to copy its disk. The result stops the node, and starts it from that copy,
+// isolated from the others.
+func (n *Node) KeepImage() (rollBack func()) {
+	tb := n.cluster.tb
+	tb.Helper()
+	n.Stop()
+	dir, files := tb.TempDir(), n.files.Copy()
+	if err := os.CopyFS(dir, os.DirFS(n.dir)); err != nil {
+		tb.Fatalf("copy the directory of %s: %v", n.ID, err)
+	}
+	n.Start()
+	n.cluster.WaitReady()
+	return func() {
+		n.Stop()
+		n.dir, n.files = dir, files
+		n.Isolate()
+		n.Start()
+	}
+}

@@ -91,7 +91,7 @@ func (g *guard) awaitAllowed(
 		err = g.refusal(ctx, allowed(before))
 	}
 	if err == nil {
-		age, err = g.gate.await(ctx, c)
+		age, err = g.gate.awaitOwn(ctx, c)
 	}
 	if err == nil {
 		p, err = g.permissions(ctx)

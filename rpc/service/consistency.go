@@ -9,6 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
+	"tidemark/internal/raftlog/cluster"
 )
 
 // Kind is a kind of read consistency; see docs/concepts/guarantees.md.
@@ -112,6 +113,53 @@ func patienceOf(ctx context.Context, most time.Duration) time.Duration {
 		return min(most, time.Until(deadline)*9/10)
 	}
 	return most
+}
+
+// Witness is a Node whose clients can confirm reads themselves. raftnode/internal/reads/unconfirmed.go has the proof.
+type Witness interface {
+	// UnconfirmedIndex returns a read index that holds only if a majority confirms the view, or a nil view.
+	UnconfirmedIndex() (uint64, *cluster.View)
+	// View is this node's part of such a majority.
+	View() cluster.View
+}
+
+// Unconfirmed lets a call that writes nothing skip the round for its read index. It is for one goroutine.
+type Unconfirmed struct {
+	Node Witness
+	// View is set if the call has skipped the round. Its answer or its error then holds only if a majority confirms it.
+	View  *cluster.View
+	index uint64
+}
+
+type unconfirmedKey struct{}
+
+// WithUnconfirmed returns the context of such a call.
+func WithUnconfirmed(ctx context.Context, u *Unconfirmed) context.Context {
+	return context.WithValue(ctx, unconfirmedKey{}, u)
+}
+
+// awaitOwn is await for the consistency of the call's own answer. Only that wait may stay unconfirmed, because a client
+// cannot undo what the node has done after any other.
+func (g *readGate) awaitOwn(ctx context.Context, c *Consistency) (age time.Duration, err error) {
+	u, _ := ctx.Value(unconfirmedKey{}).(*Unconfirmed)
+	if u == nil || c.Kind != Linearizable {
+		return g.await(ctx, c)
+	}
+	if u.View == nil {
+		if u.index, u.View = u.Node.UnconfirmedIndex(); u.View == nil {
+			return g.await(ctx, c)
+		}
+	}
+	if g.store.Applied().Index < u.index {
+		if err := g.admission.queue(ctx, g.admission.readIndexes, 1); err != nil {
+			return 0, err
+		}
+		defer g.admission.readIndexes.release(ctx, 1)
+		if err := g.node.WaitApplied(ctx, u.index); err != nil {
+			return 0, err
+		}
+	}
+	return 0, g.refuseHistory(c)
 }
 
 type oneReadIndexKey struct{}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"time"
+	"unicode/utf8"
 
 	statuspb "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/grpc/codes"
@@ -20,40 +21,60 @@ import (
 // ErrNotBegun says that the stream has ended or is full, and that the node has done nothing of the call.
 var ErrNotBegun = errors.New("the call was not begun")
 
-// call is one call at the gateway's end of a stream.
+var errUndecodable = status.Error(codes.Internal, "the node's answer cannot be decoded")
+
+// call is one call at the client's end of a stream.
 type call struct {
 	// Call has the id 0 until it is sent.
 	multiplexpb.Call
 	token string
-	// A call that a goroutine waits for has its ctx. A Write has a route and began instead.
+	// A call that a goroutine waits for has its ctx and a result. A Write has a route, began and done instead.
 	ctx           context.Context
+	result        chan outcome
 	route         forwarding.Route
 	began, sentAt time.Time
-	// done is nil once the call has an outcome.
-	done func(response []byte, err error)
+	done          func(response []byte, err error)
+	// ended says that the call has an outcome.
+	ended bool
+	// An unconfirmed read has a plan, and a round once it is sent.
+	plan  *plan
+	round *round
 }
 
-// newCall returns nil for a request that must go the usual way.
-func newCall(token, method string, request proto.Message) *call {
-	if proto.Size(request) > maxRequestBytes {
+// newCall returns nil for a request that must go the usual way. A nil token stands for the connection's certificate.
+func newCall(token *string, method string, request proto.Message) *call {
+	if proto.Size(request) > maxRequestBytes || (token != nil && !fits(*token)) {
 		return nil
 	}
 	encoded, err := proto.MarshalOptions{UseCachedSize: true}.Marshal(request)
 	if err != nil {
 		return nil // gRPC reports it in its own words, which the SDK knows
 	}
-	return &call{token: token, Call: multiplexpb.Call{Method: method, Request: encoded}}
+	c := &call{Call: multiplexpb.Call{Method: method, Request: encoded, ByCertificate: token == nil}}
+	if token != nil {
+		c.token = *token
+	}
+	return c
 }
 
-// takeHeaders reports false for headers that only a gRPC call can carry, such as those of a trace.
-func (c *call) takeHeaders(headers metadata.MD) bool {
+// fits reports whether a frame can have a header. One that it cannot encode would end the stream for all calls.
+func fits(header string) bool { return len(header) <= maxRequestBytes && utf8.ValidString(header) }
+
+const traceparentKey, tracestateKey = "traceparent", "tracestate"
+
+// takeHeaders reports false for headers that only a gRPC call can carry. traces says that the node takes a trace.
+func (c *call) takeHeaders(headers metadata.MD, traces bool) bool {
 	isOther := func(accepted string) bool { return accepted != wire.AcceptWithheld }
 	for key, values := range headers {
-		switch {
-		case key == wire.HistoryKey && len(values) == 1 && values[0] != "":
+		switch single := len(values) == 1 && values[0] != ""; {
+		case key == wire.HistoryKey && single:
 			c.IfHistoryOf = []byte(values[0])
 		case key == wire.AcceptKey && !slices.ContainsFunc(values, isOther):
 			c.AcceptWithheld = len(values) > 0
+		case key == traceparentKey && single && traces && fits(values[0]):
+			c.Traceparent = values[0]
+		case key == tracestateKey && single && traces && fits(values[0]):
+			c.Tracestate = values[0]
 		default:
 			return false
 		}
@@ -63,18 +84,23 @@ func (c *call) takeHeaders(headers metadata.MD) bool {
 
 // withHeaders is the node's half of takeHeaders.
 func withHeaders(ctx context.Context, c *multiplexpb.Call) context.Context {
-	if len(c.GetIfHistoryOf()) == 0 && !c.GetAcceptWithheld() {
+	if len(c.GetIfHistoryOf()) == 0 && !c.GetAcceptWithheld() && c.GetTraceparent() == "" {
 		return ctx
 	}
 	headers, ok := metadata.FromIncomingContext(ctx)
 	if !ok {
 		headers = metadata.MD{}
 	}
-	if len(c.GetIfHistoryOf()) > 0 {
-		headers.Set(wire.HistoryKey, string(c.GetIfHistoryOf()))
+	set := func(key, value string) {
+		if value != "" {
+			headers.Set(key, value)
+		}
 	}
+	set(wire.HistoryKey, string(c.GetIfHistoryOf()))
+	set(traceparentKey, c.GetTraceparent())
+	set(tracestateKey, c.GetTracestate())
 	if c.GetAcceptWithheld() {
-		headers.Set(wire.AcceptKey, wire.AcceptWithheld)
+		set(wire.AcceptKey, wire.AcceptWithheld)
 	}
 	return metadata.NewIncomingContext(ctx, headers)
 }
@@ -83,22 +109,29 @@ func withHeaders(ctx context.Context, c *multiplexpb.Call) context.Context {
 type outcomes []outcome
 
 type outcome struct {
-	done     func([]byte, error)
+	of       *call
 	response []byte
 	err      error
+	// unconfirmed says that response and err hold only if a majority confirms view.
+	unconfirmed bool
+	view        *multiplexpb.View
 }
 
 // add ignores a call that has an outcome already.
-func (o *outcomes) add(c *call, response []byte, err error) {
-	if c.done != nil {
-		*o = append(*o, outcome{c.done, response, err})
-		c.done = nil
+func (o *outcomes) add(ended outcome) {
+	if !ended.of.ended {
+		ended.of.ended = true
+		*o = append(*o, ended)
 	}
 }
 
 func (o *outcomes) deliver() {
 	for _, ended := range *o {
-		ended.done(ended.response, ended.err)
+		if c := ended.of; c.result != nil {
+			c.result <- ended
+		} else {
+			c.done(ended.response, ended.err)
+		}
 	}
 	clear(*o)
 	*o = (*o)[:0]
@@ -135,7 +168,7 @@ func Decode(response []byte, reply proto.Message, undecoded bool) error {
 		proto.Reset(reply)
 		reply.ProtoReflect().SetUnknown(response)
 	} else if proto.Unmarshal(response, reply) != nil {
-		return status.Error(codes.Internal, "the node's answer cannot be decoded")
+		return errUndecodable
 	}
 	return nil
 }

@@ -2,11 +2,14 @@ package multiplex
 
 import (
 	"context"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
@@ -15,33 +18,60 @@ import (
 	"tidemark/internal/failstop/pause"
 )
 
-const (
-	// maxRequestBytes is the largest request on a stream. A larger one would hold up the calls behind it.
-	maxRequestBytes = 64 << 10
-	// reopenPause follows the end of a stream, and refusedPause a node that does not offer or allow such streams.
-	reopenPause  = time.Second
-	refusedPause = 30 * time.Second
-)
+// reopenPause follows the end of a stream, and refusedPause a node that does not offer or allow such streams.
+const reopenPause, refusedPause = time.Second, 30 * time.Second
+
+// Credentials say how the calls of an SDK sign in.
+type Credentials interface {
+	// Token returns that of a call, or nil if it has none. An error is the status of the call.
+	Token(ctx context.Context, method string) (*string, error)
+	// AreOwn reports whether a call signs in as the client itself, as a stream does.
+	AreOwn(ctx context.Context) bool
+	// PerCall returns how many credentials.PerRPCCredentials of each connection Token stands for.
+	PerCall() int
+}
 
 // Client has a stream for each connection that it has seen a call on. Its methods are safe for concurrent use.
 type Client struct {
-	tokenKey any
-	ctx      context.Context
-	stop     context.CancelFunc
-	running  sync.WaitGroup
+	// Nodes returns a connection to each node that seems to work. Set it before the first call. Without it, the nodes
+	// confirm all reads.
+	Nodes func() []*grpc.ClientConn
+
+	// A gateway has a tokenKey, and any other client has credentials.
+	tokenKey    any
+	credentials Credentials
+	// opens says that streams are worth opening. An SDK waits for a call that succeeds with its own credentials: a node
+	// records each stream that it refuses.
+	opens   atomic.Bool
+	ctx     context.Context
+	stop    context.CancelFunc
+	running sync.WaitGroup
 
 	mu sync.Mutex
 	// streams has nil for a connection whose stream is being opened, or has just ended.
 	streams map[*grpc.ClientConn]*stream
 }
 
-// NewClient returns a client for the calls whose context has a user's token, as a string under a key. It opens its
-// streams with the credentials of the connection. Close must follow.
-func NewClient(tokenKey any) *Client {
-	c := &Client{tokenKey: tokenKey, streams: map[*grpc.ClientConn]*stream{}}
+// New returns the client of an SDK. Close must follow.
+func New(credentials Credentials) *Client {
+	c := &Client{credentials: credentials, streams: map[*grpc.ClientConn]*stream{}}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	return c
 }
+
+// NewClient returns the client of a gateway, for the calls whose context has a user's token as a string under a key. It
+// opens its streams with the credentials of the connection. Close must follow.
+func NewClient(tokenKey any) *Client {
+	c := New(nil)
+	c.tokenKey = tokenKey
+	c.opens.Store(true)
+	return c
+}
+
+// Option returns the client.Option by which an SDK uses and closes the client of a gateway. Package client sets it.
+var Option func(*Client) any
+
+func (c *Client) isGateway() bool { return c.credentials == nil }
 
 // Close ends all streams.
 func (c *Client) Close() {
@@ -71,50 +101,119 @@ func (c *Client) Intercept(
 	ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	callOptions ...grpc.CallOption,
 ) error {
-	o, _ := ctx.Value(optionsKey{}).(Options)
-	if o.Reply != reply {
-		o = Options{}
+	codec, known := codecOf(callOptions)
+	if !c.carries(ctx, method) || (!known && !c.isGateway()) {
+		return invoke(ctx, method, request, reply, conn, callOptions...)
 	}
-	response, err := []byte(nil), ErrNotBegun
-	if s, pending := c.prepare(ctx, conn, method, request); s != nil {
-		response, err = s.do(ctx, pending)
-	}
+	response, err := c.do(ctx, c.streamOf(conn), method, request)
 	switch {
 	case err == ErrNotBegun && method == ReadsMethod:
 		return errNoReads
 	case err == ErrNotBegun:
-		return invoke(ctx, method, request, reply, conn, callOptions...)
+		err = invoke(ctx, method, request, reply, conn, callOptions...)
+		if err == nil && !c.opens.Load() && c.credentials.AreOwn(ctx) && addsNothing(conn, c.credentials.PerCall()) {
+			c.opens.Store(true)
+		}
+		return err
 	case err != nil:
 		return err
+	case codec == nil:
+		o, _ := ctx.Value(optionsKey{}).(Options)
+		return Decode(response, reply.(proto.Message), o.Undecoded && o.Reply == reply)
+	case codec.Unmarshal(mem.BufferSlice{mem.SliceBuffer(response)}, reply) != nil:
+		return errUndecodable
 	}
-	return Decode(response, reply.(proto.Message), o.Undecoded)
+	return nil
 }
 
-// prepare returns a nil stream for a call that must go the usual way.
-func (c *Client) prepare(ctx context.Context, conn *grpc.ClientConn, method string, request any) (*stream, *call) {
-	token, ofUser := ctx.Value(c.tokenKey).(string)
-	message, isMessage := request.(proto.Message)
-	if !ofUser || !isMessage {
-		return nil, nil
+// carries reports whether a call is for a stream. The calls of operators ask for the state of one node or connection.
+func (c *Client) carries(ctx context.Context, method string) bool {
+	if c.isGateway() {
+		_, ofUser := ctx.Value(c.tokenKey).(string)
+		return ofUser
 	}
-	headers, _ := metadata.FromOutgoingContext(ctx)
-	s := c.streamOf(conn)
-	if s == nil {
-		return nil, nil
-	}
-	pending := newCall(token, method, message)
-	if pending == nil || !pending.takeHeaders(headers) {
-		return nil, nil
-	}
-	return s, pending
+	return strings.HasPrefix(method, "/tidemark.v1.TimelineService/") ||
+		strings.HasPrefix(method, "/tidemark.v1.AccessService/") ||
+		strings.HasPrefix(method, "/tidemark.v1.SessionService/")
 }
+
+// do returns the response to a call, or ErrNotBegun if the call must go the usual way. s may be nil.
+func (c *Client) do(ctx context.Context, s *stream, method string, request any) ([]byte, error) {
+	if s == nil {
+		return nil, ErrNotBegun
+	}
+	for read := readOf(s, request); ; read = multiplexpb.Read_READ_REPEATED {
+		if read == multiplexpb.Read_READ_PLAIN && s.avoids(shapeOf(method, request)) {
+			return nil, ErrNotBegun
+		}
+		pending, err := c.prepare(ctx, s, method, request)
+		if err != nil {
+			return nil, err
+		}
+		if pending.Read = read; read == multiplexpb.Read_READ_PLAIN && s.leads.Load() && IsLinearizable(request) {
+			if p := c.planFor(s); len(p.witnesses) > 0 {
+				pending.Read, pending.plan = multiplexpb.Read_READ_UNCONFIRMED, p
+			}
+		}
+		switch ended := s.do(ctx, pending); {
+		case ended.err == errTooLarge:
+			s.avoid(shapeOf(method, request))
+			return nil, ErrNotBegun
+		case !ended.unconfirmed || plantedErrorUnconfirmed(ended.err):
+			return ended.response, ended.err
+		case pending.plan == nil:
+			return nil, errUndecodable
+		case s.confirm(ctx, pending.round, ended.view):
+			return ended.response, ended.err
+		}
+	}
+}
+
+func readOf(s *stream, request any) multiplexpb.Read {
+	if s.confirms && WritesNothing(request) {
+		return multiplexpb.Read_READ_PLAIN
+	}
+	return multiplexpb.Read_READ_UNSPECIFIED
+}
+
+// prepare returns ErrNotBegun for a call that must go the usual way.
+func (c *Client) prepare(ctx context.Context, s *stream, method string, request any) (_ *call, err error) {
+	var token *string
+	if c.isGateway() {
+		token = new(ctx.Value(c.tokenKey).(string))
+	} else if token, err = c.credentials.Token(ctx, method); err != nil {
+		return nil, err
+	}
+	if message, isMessage := request.(proto.Message); isMessage {
+		headers, _ := metadata.FromOutgoingContext(ctx)
+		if pending := newCall(token, method, message); pending != nil && pending.takeHeaders(headers, s.confirms) {
+			return pending, nil
+		}
+	}
+	return nil, ErrNotBegun
+}
+
+// HasRoom reports whether the node of a connection would say if it were too busy for a read, and has not lately.
+func (c *Client) HasRoom(conn *grpc.ClientConn) bool {
+	s := c.streamOf(conn)
+	return s != nil && s.hasRoom()
+}
+
+// Leads reports whether the node of a connection has last said that it leads.
+func (c *Client) Leads(conn *grpc.ClientConn) bool {
+	s := c.streamOf(conn)
+	return s != nil && s.leads.Load()
+}
+
+// InUse reports whether the client opens streams.
+func (c *Client) InUse() bool { return c.opens.Load() }
 
 // streamOf returns the stream of a connection, or else nil. It then opens one for later calls.
 func (c *Client) streamOf(conn *grpc.ClientConn) *stream {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s, known := c.streams[conn]
-	if !known && c.ctx.Err() == nil {
+	if !known && c.opens.Load() && c.ctx.Err() == nil {
 		c.streams[conn] = nil
 		c.running.Go(func() { c.keep(conn) })
 	}
@@ -124,8 +223,11 @@ func (c *Client) streamOf(conn *grpc.ClientConn) *stream {
 // keep runs one stream, and forgets the connection a while after its end.
 func (c *Client) keep(conn *grpc.ClientConn) {
 	rest := reopenPause
-	if code := status.Code(c.run(conn)); code == codes.Unimplemented || code == codes.PermissionDenied {
+	switch status.Code(c.run(conn)) {
+	case codes.Unimplemented, codes.PermissionDenied, codes.ResourceExhausted:
 		rest = refusedPause
+	case codes.Unauthenticated:
+		c.opens.Store(c.isGateway())
 	}
 	c.set(conn, nil)
 	pause.For(c.ctx, rest)
@@ -137,14 +239,26 @@ func (c *Client) keep(conn *grpc.ClientConn) {
 func (c *Client) run(conn *grpc.ClientConn) error {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
-	upstream, err := multiplexpb.NewMultiplexServiceClient(conn).Multiplex(ctx)
+	service, began := multiplexpb.NewMultiplexServiceClient(conn), time.Now()
+	open := service.Share
+	if c.isGateway() {
+		open = service.Multiplex
+	}
+	upstream, err := open(ctx)
 	if err != nil {
 		return err
 	}
-	if _, err := upstream.Recv(); err != nil {
+	first, err := upstream.Recv()
+	if err != nil {
 		return err
 	}
-	s := newStream(upstream)
+	s := &stream{
+		upstream: upstream, confirms: first.GetView() != nil, wake: make(chan struct{}, 1),
+		sessions: sessionNumbers{most: limitsOf(c.isGateway())}, queue: queue{atOnce: !c.isGateway()},
+		sent: map[uint64]*call{}, largeAt: map[shape]time.Time{},
+		questions: questions{roundTrip: min(time.Since(began), maxFirstRoundTrip)},
+	}
+	s.noteRole(first.GetRole(), time.Now())
 	c.running.Go(func() { s.send(ctx) })
 	c.set(conn, s)
 	return s.receive()

@@ -16,10 +16,12 @@ const (
 )
 
 // queue has the calls that wait for a frame, and decides when that leaves. The calls of a frame share their system
-// calls, their entry of the log and their read index, which cost more than dozens of calls do. So a busy stream sends a
-// frame only once in two round trips. That follows the speed of the cluster, whatever it is. A caller that is alone
-// never waits.
+// calls, their entry of the log and their read index, which cost more than dozens of calls do. So a gateway's busy
+// stream sends a frame only once in two round trips. That follows the speed of the cluster, whatever it is. A caller
+// that is alone never waits.
 type queue struct {
+	// atOnce turns that off, for callers that make their next call when they have an answer.
+	atOnce bool
 	// ready go into the next frame, and patient wait for a write since patientSince.
 	ready, patient []*call
 	patientSince   time.Time
@@ -37,7 +39,7 @@ func isWrite(method string) bool { return requests.ClassOf(method) == overload.W
 func (q *queue) add(c *call, patient bool, now time.Time) {
 	if !patient {
 		q.ready = append(q.ready, c)
-		q.writes = q.writes || isWrite(c.Method)
+		q.writes = q.writes || (!q.atOnce && isWrite(c.Method))
 		return
 	}
 	if len(q.patient) == 0 {
@@ -56,7 +58,8 @@ func (q *queue) release() {
 // due returns when the next frame leaves, and false if no call waits.
 func (q *queue) due(inFlight int) (time.Time, bool) {
 	switch {
-	case len(q.ready)+len(q.patient) >= frameCalls || len(q.ready) > 0 && inFlight == 0 && !q.shared:
+	case len(q.ready)+len(q.patient) >= frameCalls,
+		len(q.ready) > 0 && (q.atOnce || (inFlight == 0 && !q.shared)):
 		return time.Time{}, true
 	case len(q.ready) > 0:
 		return q.sentAt.Add(min(2*q.roundTrip, maxGathering)), true

@@ -4,6 +4,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"tidemark/internal/api/multiplex/multiplexpb"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -32,13 +33,32 @@ func IsRead(method string) bool {
 	return false
 }
 
-// SharesReadIndex reports whether a request of such a method may be a part: it is linearizable, and writes nothing.
-func SharesReadIndex(request any) bool {
-	read, _ := request.(*pb.ReadRequest)
-	sync, _ := request.(*pb.SyncRequest)
-	if read.GetAck() != nil || len(sync.GetAcks()) > 0 {
-		return false
+// WritesNothing reports whether a request is that of a read without acknowledgements.
+func WritesNothing(request any) bool {
+	switch request := request.(type) {
+	case *pb.ReadRequest:
+		return request.GetAck() == nil
+	case *pb.SyncRequest:
+		return len(request.GetAcks()) == 0
+	case *pb.GetRequest, *pb.VerifyRequest, *pb.ExplainRequest, *pb.GetTimelineRequest, *pb.ListTimelinesRequest,
+		*pb.ListCursorsRequest, *pb.ListRecipientsRequest, *pb.ListParticipantsRequest, *pb.ListPoliciesRequest,
+		*pb.ListDialogsRequest, *pb.SyncDialogsRequest, *pb.GetUnreadRequest, *pb.CountTagsRequest,
+		*pb.ListThreadsRequest, *pb.ListBlocksRequest, *pb.FindUserRequest, *pb.GetUserErasureRequest,
+		*pb.GetPresenceRequest, *pb.ListAccessRequest, *pb.CanRequest, *pb.WhoAmIRequest, *multiplexpb.Reads:
+		return true
 	}
+	return false
+}
+
+// SharesReadIndex reports whether a request writes nothing, and asks for no less than linearizability.
+func SharesReadIndex(request any) bool {
 	level, ok := request.(interface{ GetConsistency() *pb.Consistency })
-	return !ok || level.GetConsistency().GetSession() == nil && level.GetConsistency().GetLocal() == nil
+	weaker := ok && (level.GetConsistency().GetSession() != nil || level.GetConsistency().GetLocal() != nil)
+	return !weaker && WritesNothing(request)
+}
+
+// IsLinearizable reports whether a request writes nothing, and needs a read index.
+func IsLinearizable(request any) bool {
+	_, ofThisNode := request.(*pb.WhoAmIRequest)
+	return !ofThisNode && SharesReadIndex(request)
 }

@@ -2,6 +2,7 @@ package multiplex
 
 import (
 	"context"
+	"errors"
 	"io"
 	"runtime"
 	"slices"
@@ -15,8 +16,8 @@ import (
 
 // Session does calls for one user, concurrently.
 type Session interface {
-	// Do returns the encoded response or a status. ctx has the call's deadline and headers.
-	Do(ctx context.Context, call *multiplexpb.Call) ([]byte, error)
+	// Do returns the answer, without its id. ctx has the call's deadline and headers. Equal views should be one pointer.
+	Do(ctx context.Context, call *multiplexpb.Call) *multiplexpb.Answer
 }
 
 // Call is a call at the node's end of a stream.
@@ -24,7 +25,8 @@ type Call struct {
 	*multiplexpb.Call
 	Session Session
 
-	server *server
+	server   *server
+	received time.Time
 	// answer and alone belong to the goroutine of Handler.Write.
 	answer *multiplexpb.Answer
 	alone  bool
@@ -39,7 +41,7 @@ func (c *Call) Answer(response []byte, err error) { c.answer = AnswerOf(response
 // Alone has the session do the call, at once and on another goroutine.
 func (c *Call) Alone() {
 	c.alone = true
-	go c.server.doAlone(c)
+	c.server.node.run(c)
 }
 
 // IsOpen reports whether neither Answer nor Alone was called.
@@ -51,77 +53,92 @@ type Handler struct {
 	Context context.Context
 	// Introduce returns the session of a token. It holds up all other users, so it must not verify the token.
 	Introduce func(token string) Session
-	// Write does the appends and acknowledgements of one frame. It calls Answer or Alone of each, and the answers
-	// leave when it returns. It is called concurrently, always with the same context.
+	// Certified makes the calls without a token. It is nil on the stream of a gateway.
+	Certified Session
+	// Write does the appends and acknowledgements of one frame of a gateway, and is nil on any other stream. It calls
+	// Answer or Alone of each, and the answers leave when it returns. It is called concurrently, always with the same
+	// context.
 	Write func(context.Context, []*Call)
+	// View answers a question, and Leads reports whether the node leads. Neither may block.
+	View  func() *multiplexpb.View
+	Leads func() bool
+	// Queued receives the bytes of answers that begin to wait for the stream, and their negative when they stop.
+	Queued func(bytes int64)
 	// Leave ends the stream in order: calls that have begun are answered, and no others begin.
 	Leave <-chan struct{}
+	// Stopped is closed when the node serves no further streams.
+	Stopped <-chan struct{}
 }
 
 // server is the node's end of one stream.
 type server struct {
 	Handler
+	node       *Node
 	downstream multiplexpb.MultiplexService_MultiplexServer
-	running    sync.WaitGroup
+	// fail ends Context, with the error of the stream.
+	fail context.CancelCauseFunc
+	// running counts the calls and questions until they have left their answer to a sender, or have sent it.
+	running sync.WaitGroup
 	// places has a token for each call whose answer has not been sent.
 	places chan struct{}
-	wake   chan struct{}
+	// lastView belongs to the sender.
+	lastView *multiplexpb.View
 
-	mu      sync.Mutex // guards the fields below
-	answers []*multiplexpb.Answer
+	mu sync.Mutex // guards the fields below
+	// answers wait for a frame, and so does view, which answers question. sending says that a goroutine sends them.
+	answers  []*multiplexpb.Answer
+	question uint64
+	view     *multiplexpb.View
+	sending  bool
 	// open has the calls that have no answer yet, by their ids. After closed, none begins.
 	open   map[uint64]*Call
 	closed bool
 }
 
-// Serve serves a stream until it fails, or until the gateway or the node leaves. No call runs afterwards.
-func Serve(downstream multiplexpb.MultiplexService_MultiplexServer, h Handler) error {
+// Serve serves a stream until it fails, or until the client or the node leaves. No call runs afterwards.
+func (n *Node) Serve(downstream multiplexpb.MultiplexService_MultiplexServer, h Handler) error {
 	s := &server{
-		Handler: h, downstream: downstream, places: make(chan struct{}, maxCalls), wake: make(chan struct{}, 1),
-		open: map[uint64]*Call{},
+		Handler: h, node: n, downstream: downstream, places: make(chan struct{}, maxCalls), open: map[uint64]*Call{},
 	}
-	var cancel context.CancelFunc
-	s.Context, cancel = context.WithCancel(h.Context)
-	defer func() {
-		s.close()
-		cancel()
-		s.running.Wait()
-	}()
-	if err := downstream.Send(&multiplexpb.MultiplexResponse{Extended: true}); err != nil {
+	s.Context, s.fail = context.WithCancelCause(h.Context)
+	defer s.fail(nil)
+	first := &multiplexpb.MultiplexResponse{Extended: true, Role: s.role(), View: h.View()}
+	if err := downstream.Send(first); err != nil {
 		return err
 	}
-	received := make(chan error, 1)
-	go func() { received <- s.receive() }() // it ends when the stream does
-	for leave := h.Leave; ; {
-		select {
-		case <-s.wake:
-			runtime.Gosched() // the other calls of the same entry or read index are about to end too
-		case <-leave:
-			leave = nil
-			s.close()
-		case err := <-received:
-			if err != io.EOF {
-				return err
-			}
-			s.close()
-		case <-s.Context.Done():
-			return s.Context.Err()
+	received := make(chan struct{})
+	go func() { // it ends when the stream does
+		defer close(received)
+		// Without room for the next frame, the stream ends in order too. The client then learns which calls never began.
+		if err := s.receive(); err != io.EOF && !errors.Is(err, tidemark.ErrOverloaded) {
+			s.fail(err)
 		}
-		if more, err := s.sendAnswers(); err != nil || !more {
-			return err
-		}
+	}()
+	select {
+	case <-received:
+	case <-h.Leave:
+	case <-s.Context.Done():
 	}
+	s.mu.Lock()
+	s.closed = true
+	s.mu.Unlock()
+	s.running.Wait()
+	return context.Cause(s.Context)
 }
 
-func (s *server) close() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.closed = true
+func (s *server) role() multiplexpb.Role {
+	switch {
+	case !s.Leads():
+		return multiplexpb.Role_ROLE_UNSPECIFIED
+	case s.node.isBusy():
+		return multiplexpb.Role_ROLE_BUSY_LEADER
+	}
+	return multiplexpb.Role_ROLE_LEADER
 }
 
 // receive begins calls, and returns io.EOF if no more may begin.
 func (s *server) receive() error {
-	sessions := sessionTable{introduce: s.Introduce}
+	sessions := sessionTable{most: limitsOf(s.Write != nil), introduce: s.Introduce, certified: s.Certified}
 	for {
 		frame, err := s.downstream.Recv()
 		if err != nil {
@@ -133,26 +150,43 @@ func (s *server) receive() error {
 				return err
 			}
 		}
+		if question := frame.GetQuestion(); question > 0 {
+			s.testify(question)
+		}
+	}
+}
+
+// testify answers a question with a view that it takes now.
+func (s *server) testify(question uint64) {
+	view := s.View()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.closed {
+		s.running.Add(1)
+		defer s.running.Done()
+		s.question, s.view = question, view
+		s.flush()
 	}
 }
 
 // begin begins calls of one frame, up to the first error.
 func (s *server) begin(frame []*multiplexpb.Call, sessions *sessionTable) (err error) {
 	var writes []*Call
-	calls := make([]Call, len(frame))
+	calls, now := make([]Call, len(frame)), time.Now()
 	for i := range calls {
 		c := &calls[i]
-		*c = Call{Call: frame[i], server: s}
+		*c = Call{Call: frame[i], server: s, received: now}
 		if c.Session, err = sessions.of(c.Call); err != nil {
 			break
 		}
 		if err = s.admit(c); err != nil {
 			break
 		}
-		switch c.GetMethod() {
-		case pb.TimelineService_Append_FullMethodName, pb.TimelineService_Ack_FullMethodName:
+		isSmallWrite := c.GetMethod() == pb.TimelineService_Append_FullMethodName ||
+			c.GetMethod() == pb.TimelineService_Ack_FullMethodName
+		if isSmallWrite && s.Write != nil && c.GetTraceparent() == "" {
 			writes = append(writes, c)
-		default:
+		} else {
 			c.Alone()
 		}
 	}
@@ -203,20 +237,29 @@ func (s *server) write(calls []*Call) {
 	for _, c := range calls {
 		if !c.alone {
 			s.answer(c, c.answer)
+			s.running.Done()
 		}
 	}
+	s.flush()
 }
 
 func (s *server) doAlone(c *Call) {
-	ctx := s.contextOf(c)
-	answer := AnswerOf(c.Session.Do(withHeaders(ctx, c.Call), c.Call))
+	defer s.running.Done()
+	answer := c.Session.Do(withHeaders(s.contextOf(c), c.Call), c.Call)
+	if c.GetRead() != multiplexpb.Read_READ_UNSPECIFIED {
+		s.node.noteRead(c.received)
+		if s.Write == nil && len(answer.GetResponse()) > maxResponseBytes {
+			answer = &multiplexpb.Answer{TooLarge: true}
+		}
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	c.cancel()
 	s.answer(c, answer)
+	s.flush()
 }
 
-// maxTimeout keeps a number of the gateway from overflowing.
+// maxTimeout keeps a number of the client from overflowing.
 const maxTimeout = time.Hour
 
 // contextOf sets the cancel of a call.
@@ -234,34 +277,57 @@ func (s *server) contextOf(c *Call) (ctx context.Context) {
 	return ctx
 }
 
-// answer is called with mu held.
+func sizeOf(a *multiplexpb.Answer) int { return len(a.GetResponse()) + len(a.GetStatus()) }
+
+// answer is called with mu held. flush must follow.
 func (s *server) answer(c *Call, a *multiplexpb.Answer) {
 	a.Id = c.GetId()
+	s.Queued(int64(sizeOf(a)))
 	s.answers = append(s.answers, a)
 	delete(s.open, a.Id)
-	s.running.Done()
-	signal(s.wake)
 }
 
-// sendAnswers sends those that wait, and reports whether more may come.
-func (s *server) sendAnswers() (more bool, err error) {
-	s.mu.Lock()
-	answers := s.answers
-	s.answers = nil
-	more = !s.closed || len(s.open) > 0
-	s.mu.Unlock()
-	for len(answers) > 0 {
-		n := 0
-		for size := 0; n < len(answers) && size < frameBytes; n++ {
-			size += len(answers[n].GetResponse()) + len(answers[n].GetStatus())
-		}
-		if err := s.downstream.Send(&multiplexpb.MultiplexResponse{Answers: answers[:n:n]}); err != nil {
-			return false, err
-		}
-		for range n {
-			<-s.places
-		}
-		answers = answers[n:]
+// flush sends what waits, unless another goroutine does. It is called with mu held, and releases it meanwhile.
+func (s *server) flush() {
+	if s.sending {
+		return
 	}
-	return more, nil
+	s.sending = true
+	if len(s.open) > 0 {
+		s.mu.Unlock()
+		runtime.Gosched() // the other calls of the same frame, entry or read index are about to end too
+		s.mu.Lock()
+	}
+	for len(s.answers) > 0 || s.view != nil {
+		n, size := 0, 0
+		for ; n < len(s.answers) && size < frameBytes; n++ {
+			size += sizeOf(s.answers[n])
+		}
+		frame := &multiplexpb.MultiplexResponse{Answers: s.answers[:n:n], Question: s.question, View: s.view}
+		if s.answers, s.question, s.view = s.answers[n:], 0, nil; len(s.answers) == 0 {
+			s.answers = nil
+		}
+		s.mu.Unlock()
+		s.Queued(-int64(size))
+		s.send(frame)
+		s.mu.Lock()
+	}
+	s.sending = false
+}
+
+func (s *server) send(frame *multiplexpb.MultiplexResponse) {
+	frame.Role = s.role()
+	for _, a := range frame.Answers {
+		if a.View == s.lastView {
+			a.View = nil
+		} else if a.View != nil {
+			s.lastView = a.View
+		}
+	}
+	if err := s.downstream.Send(frame); err != nil {
+		s.fail(err)
+	}
+	for range frame.Answers {
+		<-s.places
+	}
 }

@@ -1,10 +1,14 @@
 package multiplex
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"io"
+	"maps"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -13,12 +17,18 @@ import (
 	"tidemark/internal/api/multiplex/multiplexpb"
 )
 
-// stream is the gateway's end of one stream.
+// stream is the client's end of one stream.
 type stream struct {
 	upstream multiplexpb.MultiplexService_MultiplexClient
+	// confirms says that the node has announced questions, unconfirmed reads and traces.
+	confirms bool
 	wake     chan struct{}
-	// sessions belongs to the sender.
+	// sessions belongs to the sender, and lastView to the receiver.
 	sessions sessionNumbers
+	lastView *multiplexpb.View
+	// leads is what the node has last said. plan is how its reads are confirmed.
+	leads atomic.Bool
+	plan  atomic.Pointer[plan]
 
 	mu    sync.Mutex // guards the fields below
 	queue queue
@@ -27,33 +37,71 @@ type stream struct {
 	lastID uint64
 	// cancelled has the ids for the next frame.
 	cancelled []uint64
+	questions questions
+	// busyAt is when the node last said that it is busy, and largeAt when it last withheld an answer of a shape.
+	busyAt  time.Time
+	largeAt map[shape]time.Time
 	// watcher is not nil while watch is due.
 	watcher *time.Timer
 	ended   bool
 }
 
-func newStream(upstream multiplexpb.MultiplexService_MultiplexClient) *stream {
-	return &stream{upstream: upstream, wake: make(chan struct{}, 1), sent: map[uint64]*call{}}
-}
-
-// do returns the response to a call.
-func (s *stream) do(ctx context.Context, c *call) ([]byte, error) {
-	done := make(chan outcome, 1)
-	c.ctx = ctx
-	c.done = func(response []byte, err error) { done <- outcome{response: response, err: err} }
-	if !s.change(func(q *queue) { q.add(c, false, time.Now()) }) {
-		return nil, ErrNotBegun
+// do returns the outcome of a call.
+func (s *stream) do(ctx context.Context, c *call) outcome {
+	c.ctx, c.result = ctx, make(chan outcome, 1)
+	if !s.change(func(q *queue) { q.add(c, false, time.Time{}) }) {
+		return outcome{err: ErrNotBegun}
 	}
 	select {
-	case ended := <-done:
-		return ended.response, ended.err
+	case ended := <-c.result:
+		return ended
 	case <-ctx.Done():
 		s.cancel(c)
-		return nil, status.FromContextError(ctx.Err()).Err()
+		return outcome{err: status.FromContextError(ctx.Err()).Err()}
 	}
 }
 
-// cancel tells the node. The call's place at the gateway is free now, so its work must not go on.
+// shape is what the reads have in common whose answers tend to be equally large.
+type shape struct {
+	method string
+	limit  uint32
+}
+
+func shapeOf(method string, request any) shape {
+	if page, ok := request.(interface{ GetLimit() uint32 }); ok {
+		return shape{method, page.GetLimit()}
+	}
+	return shape{method: method}
+}
+
+// spell is how long the client goes by a busy leader, and by an answer that was too large.
+const spell = time.Second
+
+// errTooLarge is the outcome of a read whose answer the node has withheld.
+var errTooLarge = errors.New("the answer is too large for the stream")
+
+// avoid has reads of a shape go the usual way for a while, or an export would read each of its pages twice.
+func (s *stream) avoid(large shape) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.largeAt, func(_ shape, at time.Time) bool { return time.Since(at) >= spell })
+	s.largeAt[large] = time.Now()
+}
+
+func (s *stream) avoids(read shape) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	at, large := s.largeAt[read]
+	return large && time.Since(at) < spell
+}
+
+func (s *stream) hasRoom() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.confirms && (s.busyAt.IsZero() || time.Since(s.busyAt) >= spell)
+}
+
+// cancel tells the node. The call's place at the client is free now, so its work must not go on.
 func (s *stream) cancel(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,42 +131,51 @@ func (s *stream) send(ctx context.Context) {
 	timer := time.NewTimer(math.MaxInt64)
 	defer timer.Stop()
 	for {
-		frame, wait := s.nextFrame()
+		frame, confirming, wait := s.nextFrame()
+		if confirming != nil {
+			confirming.ask()
+		}
 		if frame != nil {
 			if s.upstream.Send(frame) != nil {
 				return
 			}
 			continue
 		}
-		timer.Reset(wait)
+		var due <-chan time.Time
+		if wait > 0 {
+			timer.Reset(wait)
+			due = timer.C
+		}
 		select {
 		case <-s.wake:
-		case <-timer.C:
+		case <-due:
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// nextFrame returns a frame, or else how long to wait for one.
-func (s *stream) nextFrame() (*multiplexpb.MultiplexRequest, time.Duration) {
+// nextFrame returns a frame, and the round for its unconfirmed reads if it has any. Otherwise it returns how long to
+// wait for a frame, or 0 if no call waits.
+func (s *stream) nextFrame() (frame *multiplexpb.MultiplexRequest, confirming *round, wait time.Duration) {
 	var refused outcomes
 	defer refused.deliver()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if cancelled := s.cancelled; cancelled != nil {
-		s.cancelled = nil
-		return &multiplexpb.MultiplexRequest{Cancelled: cancelled}, 0
+	if question := s.questions.next(); question > 0 || s.cancelled != nil {
+		frame, s.cancelled = &multiplexpb.MultiplexRequest{Cancelled: s.cancelled, Question: question}, nil
+		return frame, nil, 0
+	}
+	at, waits := s.queue.due(len(s.sent))
+	if !waits {
+		return nil, nil, 0
 	}
 	now := time.Now()
-	switch at, waits := s.queue.due(len(s.sent)); {
-	case !waits:
-		return nil, math.MaxInt64
-	case at.After(now):
-		return nil, at.Sub(now)
+	if at.After(now) {
+		return nil, nil, at.Sub(now)
 	}
 	calls := s.queue.take(now)
-	frame := &multiplexpb.MultiplexRequest{Calls: make([]*multiplexpb.Call, 0, len(calls))}
+	frame = &multiplexpb.MultiplexRequest{Calls: make([]*multiplexpb.Call, 0, len(calls))}
 	for _, c := range calls {
 		if c.ctx != nil {
 			if c.ctx.Err() != nil {
@@ -129,17 +186,25 @@ func (s *stream) nextFrame() (*multiplexpb.MultiplexRequest, time.Duration) {
 			}
 		}
 		if len(s.sent) >= maxCalls { // the node would stop reading, also the ids of cancelled calls
-			refused.add(c, nil, ErrNotBegun)
+			refused.add(outcome{of: c, err: ErrNotBegun})
 			continue
 		}
 		s.lastID++
 		s.sent[s.lastID] = c
 		c.Id = s.lastID
 		c.sentAt = now
-		c.Session, c.Token = s.sessions.numberOf(c.token, now)
+		if !c.ByCertificate {
+			c.Session, c.Token = s.sessions.numberOf(c.token, now)
+		}
+		if c.plan != nil {
+			if confirming == nil {
+				confirming = &round{plan: c.plan, began: now}
+			}
+			c.round = confirming
+		}
 		frame.Calls = append(frame.Calls, &c.Call)
 	}
-	return frame, 0
+	return frame, confirming, 0
 }
 
 // receive passes answers on until the stream ends. It then ends all calls, and returns the reason.
@@ -153,16 +218,36 @@ func (s *stream) receive() error {
 		}
 		now := time.Now()
 		s.change(func(q *queue) {
+			s.noteRole(frame.GetRole(), now)
+			if s.questions.answer(s, frame.GetQuestion(), frame.GetView(), now) {
+				signal(s.wake)
+			}
 			for _, answer := range frame.GetAnswers() {
+				s.lastView = cmp.Or(answer.GetView(), s.lastView)
 				if c := s.sent[answer.GetId()]; c != nil {
 					delete(s.sent, answer.GetId())
 					q.answered(now.Sub(c.sentAt))
-					answered.add(c, answer.GetResponse(), ErrorOf(answer))
+					answered.add(s.outcomeOf(c, answer))
 				}
 			}
 		})
 		answered.deliver()
 	}
+}
+
+// noteRole is called with mu held.
+func (s *stream) noteRole(role multiplexpb.Role, now time.Time) {
+	s.leads.Store(role != multiplexpb.Role_ROLE_UNSPECIFIED)
+	if role == multiplexpb.Role_ROLE_BUSY_LEADER {
+		s.busyAt = now
+	}
+}
+
+func (s *stream) outcomeOf(c *call, answer *multiplexpb.Answer) outcome {
+	if answer.GetTooLarge() {
+		return outcome{of: c, err: errTooLarge}
+	}
+	return outcome{c, answer.GetResponse(), ErrorOf(answer), answer.GetUnconfirmed(), s.lastView}
 }
 
 func (s *stream) end(why error) {
@@ -176,11 +261,12 @@ func (s *stream) end(why error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ended = true
+	s.questions.answer(s, math.MaxUint64, nil, time.Now())
 	for _, c := range s.sent {
-		ended.add(c, nil, ofSent)
+		ended.add(outcome{of: c, err: ofSent})
 	}
 	for _, c := range s.queue.takeAll() {
-		ended.add(c, nil, ErrNotBegun)
+		ended.add(outcome{of: c, err: ErrNotBegun})
 	}
 	s.sent = nil
 }

@@ -37,7 +37,7 @@ func (c *Client) Start(route forwarding.Route, w Write) bool {
 	if s == nil {
 		return false
 	}
-	pending := newCall(w.Token, w.Method, w.Request)
+	pending := newCall(&w.Token, w.Method, w.Request)
 	if pending == nil {
 		return false
 	}
@@ -80,14 +80,14 @@ func (s *stream) watch() {
 	s.watcher = nil
 	now := time.Now()
 	giveUp := func(c *call, err error) bool {
-		if c.route == nil || c.done == nil {
+		if c.route == nil || c.ended {
 			return false
 		}
 		if !c.route.GivesUp(now.Sub(c.began)) {
 			s.watchSoon()
 			return false
 		}
-		ended.add(c, nil, err)
+		ended.add(outcome{of: c, err: err})
 		return true
 	}
 	for id, c := range s.sent {

@@ -19,7 +19,7 @@ var classes = map[overload.Class][]string{
 	},
 	overload.Sync: {
 		"Sync", "Tail", "Verify", "WhoAmI", "Can", "Attach", "Multiplex", "Signal", "GetPresence", "SyncDialogs",
-		"ListBlocks",
+		"ListBlocks", "Share",
 	},
 	overload.History: {
 		"Read", "Get", "Explain", "ListCursors", "ListRecipients", "ListPolicies", "GetTimeline", "ListTimelines",

@@ -21,11 +21,121 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type Read int32
+
+const (
+	// The call may write.
+	Read_READ_UNSPECIFIED Read = 0
+	// The node waits for the read's consistency.
+	Read_READ_PLAIN Read = 1
+	// A leader may answer without a round. It then marks the answer as unconfirmed.
+	Read_READ_UNCONFIRMED Read = 2
+	// As READ_PLAIN, after the client has dropped an unconfirmed answer.
+	Read_READ_REPEATED Read = 3
+)
+
+// Enum value maps for Read.
+var (
+	Read_name = map[int32]string{
+		0: "READ_UNSPECIFIED",
+		1: "READ_PLAIN",
+		2: "READ_UNCONFIRMED",
+		3: "READ_REPEATED",
+	}
+	Read_value = map[string]int32{
+		"READ_UNSPECIFIED": 0,
+		"READ_PLAIN":       1,
+		"READ_UNCONFIRMED": 2,
+		"READ_REPEATED":    3,
+	}
+)
+
+func (x Read) Enum() *Read {
+	p := new(Read)
+	*p = x
+	return p
+}
+
+func (x Read) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Read) Descriptor() protoreflect.EnumDescriptor {
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_enumTypes[0].Descriptor()
+}
+
+func (Read) Type() protoreflect.EnumType {
+	return &file_internal_api_multiplex_multiplexpb_multiplex_proto_enumTypes[0]
+}
+
+func (x Read) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Read.Descriptor instead.
+func (Read) EnumDescriptor() ([]byte, []int) {
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{0}
+}
+
+type Role int32
+
+const (
+	// The node does not lead.
+	Role_ROLE_UNSPECIFIED Role = 0
+	// The node leads, and has room for more reads.
+	Role_ROLE_LEADER Role = 1
+	// The node leads, and reads queue up there.
+	Role_ROLE_BUSY_LEADER Role = 2
+)
+
+// Enum value maps for Role.
+var (
+	Role_name = map[int32]string{
+		0: "ROLE_UNSPECIFIED",
+		1: "ROLE_LEADER",
+		2: "ROLE_BUSY_LEADER",
+	}
+	Role_value = map[string]int32{
+		"ROLE_UNSPECIFIED": 0,
+		"ROLE_LEADER":      1,
+		"ROLE_BUSY_LEADER": 2,
+	}
+)
+
+func (x Role) Enum() *Role {
+	p := new(Role)
+	*p = x
+	return p
+}
+
+func (x Role) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Role) Descriptor() protoreflect.EnumDescriptor {
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_enumTypes[1].Descriptor()
+}
+
+func (Role) Type() protoreflect.EnumType {
+	return &file_internal_api_multiplex_multiplexpb_multiplex_proto_enumTypes[1]
+}
+
+func (x Role) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Role.Descriptor instead.
+func (Role) EnumDescriptor() ([]byte, []int) {
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{1}
+}
+
 type MultiplexRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Calls []*Call                `protobuf:"bytes,1,rep,name=calls,proto3" json:"calls,omitempty"`
 	// The ids of earlier calls that nobody waits for any more. The node cancels them, and still answers each.
-	Cancelled     []uint64 `protobuf:"varint,2,rep,packed,name=cancelled,proto3" json:"cancelled,omitempty"`
+	Cancelled []uint64 `protobuf:"varint,2,rep,packed,name=cancelled,proto3" json:"cancelled,omitempty"`
+	// Unless it is 0, asks for the node's view. The questions of a stream are numbered from 1.
+	Question      uint64 `protobuf:"varint,3,opt,name=question,proto3" json:"question,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -74,14 +184,21 @@ func (x *MultiplexRequest) GetCancelled() []uint64 {
 	return nil
 }
 
+func (x *MultiplexRequest) GetQuestion() uint64 {
+	if x != nil {
+		return x.Question
+	}
+	return 0
+}
+
 type Call struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Chosen by the gateway, and returned with the answer.
+	// Chosen by the client, and returned with the answer.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Sessions are numbered from 0, in the order of their introduction.
 	Session uint32 `protobuf:"varint,2,opt,name=session,proto3" json:"session,omitempty"`
 	// Introduces the session by an API key or a JSON Web Token. The node forgets the earlier sessions from that number
-	// on. A stream has at most 32,768 sessions, with 16 MiB of tokens.
+	// on. Multiplex has at most 32,768 sessions with 16 MiB of tokens, and Share 1,024 with 256 KiB.
 	Token *string `protobuf:"bytes,3,opt,name=token,proto3,oneof" json:"token,omitempty"`
 	// As in gRPC: /PACKAGE.SERVICE/METHOD.
 	Method  string `protobuf:"bytes,4,opt,name=method,proto3" json:"method,omitempty"`
@@ -93,7 +210,14 @@ type Call struct {
 	// Stands for the header that accepts withheld messages.
 	AcceptWithheld bool `protobuf:"varint,8,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
 	// The response to an Ack needs no cursors.
-	Lean          bool `protobuf:"varint,9,opt,name=lean,proto3" json:"lean,omitempty"`
+	Lean bool `protobuf:"varint,9,opt,name=lean,proto3" json:"lean,omitempty"`
+	// The call has no session, and signs in as one without a token does. Only Share allows it.
+	ByCertificate bool `protobuf:"varint,10,opt,name=by_certificate,json=byCertificate,proto3" json:"by_certificate,omitempty"`
+	// Stand for the headers of a W3C trace context.
+	Traceparent string `protobuf:"bytes,11,opt,name=traceparent,proto3" json:"traceparent,omitempty"`
+	Tracestate  string `protobuf:"bytes,12,opt,name=tracestate,proto3" json:"tracestate,omitempty"`
+	// Says that the call writes nothing, and how the client wants it answered.
+	Read          Read `protobuf:"varint,13,opt,name=read,proto3,enum=tidemark.multiplex.v1.Read" json:"read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -191,19 +315,135 @@ func (x *Call) GetLean() bool {
 	return false
 }
 
+func (x *Call) GetByCertificate() bool {
+	if x != nil {
+		return x.ByCertificate
+	}
+	return false
+}
+
+func (x *Call) GetTraceparent() string {
+	if x != nil {
+		return x.Traceparent
+	}
+	return ""
+}
+
+func (x *Call) GetTracestate() string {
+	if x != nil {
+		return x.Tracestate
+	}
+	return ""
+}
+
+func (x *Call) GetRead() Read {
+	if x != nil {
+		return x.Read
+	}
+	return Read_READ_UNSPECIFIED
+}
+
+// View is what a node says about the leadership. raftnode/internal/reads/unconfirmed.go says what follows from it.
+type View struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The cluster's id and its epoch.
+	History []byte `protobuf:"bytes,1,opt,name=history,proto3" json:"history,omitempty"`
+	Term    uint64 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
+	// The id of the node that this process has heard as the leader of that term, or empty.
+	Leader string `protobuf:"bytes,3,opt,name=leader,proto3" json:"leader,omitempty"`
+	// The id and the data directory of the node that says so.
+	Node string `protobuf:"bytes,4,opt,name=node,proto3" json:"node,omitempty"`
+	// The voters, named in the same way. Only the view of an unconfirmed answer has them.
+	Voters        []string `protobuf:"bytes,5,rep,name=voters,proto3" json:"voters,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *View) Reset() {
+	*x = View{}
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *View) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*View) ProtoMessage() {}
+
+func (x *View) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use View.ProtoReflect.Descriptor instead.
+func (*View) Descriptor() ([]byte, []int) {
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *View) GetHistory() []byte {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+func (x *View) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *View) GetLeader() string {
+	if x != nil {
+		return x.Leader
+	}
+	return ""
+}
+
+func (x *View) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *View) GetVoters() []string {
+	if x != nil {
+		return x.Voters
+	}
+	return nil
+}
+
 type MultiplexResponse struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Answers []*Answer              `protobuf:"bytes,1,rep,name=answers,proto3" json:"answers,omitempty"`
 	// True in the first response. A gateway at feature level 21 waits for it before it uses Reads, or the fields 7 to 9
 	// of Call.
-	Extended      bool `protobuf:"varint,2,opt,name=extended,proto3" json:"extended,omitempty"`
+	Extended bool `protobuf:"varint,2,opt,name=extended,proto3" json:"extended,omitempty"`
+	// The node's role when it sent the response.
+	Role Role `protobuf:"varint,3,opt,name=role,proto3,enum=tidemark.multiplex.v1.Role" json:"role,omitempty"`
+	// The number of the last question that the node had received when it took the view, or 0.
+	Question uint64 `protobuf:"varint,4,opt,name=question,proto3" json:"question,omitempty"`
+	// Set with a question, and in the first response. A client waits for it before it asks a question, or uses the
+	// fields 10 to 13 of Call.
+	View          *View `protobuf:"bytes,5,opt,name=view,proto3" json:"view,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MultiplexResponse) Reset() {
 	*x = MultiplexResponse{}
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[2]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -215,7 +455,7 @@ func (x *MultiplexResponse) String() string {
 func (*MultiplexResponse) ProtoMessage() {}
 
 func (x *MultiplexResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[2]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -228,7 +468,7 @@ func (x *MultiplexResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiplexResponse.ProtoReflect.Descriptor instead.
 func (*MultiplexResponse) Descriptor() ([]byte, []int) {
-	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{2}
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *MultiplexResponse) GetAnswers() []*Answer {
@@ -245,19 +485,46 @@ func (x *MultiplexResponse) GetExtended() bool {
 	return false
 }
 
+func (x *MultiplexResponse) GetRole() Role {
+	if x != nil {
+		return x.Role
+	}
+	return Role_ROLE_UNSPECIFIED
+}
+
+func (x *MultiplexResponse) GetQuestion() uint64 {
+	if x != nil {
+		return x.Question
+	}
+	return 0
+}
+
+func (x *MultiplexResponse) GetView() *View {
+	if x != nil {
+		return x.View
+	}
+	return nil
+}
+
 type Answer struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Id       uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Response []byte                 `protobuf:"bytes,2,opt,name=response,proto3" json:"response,omitempty"`
 	// A google.rpc.Status if the call has failed, and otherwise empty.
-	Status        []byte `protobuf:"bytes,3,opt,name=status,proto3" json:"status,omitempty"`
+	Status []byte `protobuf:"bytes,3,opt,name=status,proto3" json:"status,omitempty"`
+	// The response to a read on Share exceeds 256 KiB, and is left out. The client repeats the read as a gRPC call.
+	TooLarge bool `protobuf:"varint,4,opt,name=too_large,json=tooLarge,proto3" json:"too_large,omitempty"`
+	// The response or status holds only if a majority confirms the view.
+	Unconfirmed bool `protobuf:"varint,5,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
+	// The view of an unconfirmed answer. It is left out if it is that of the last such answer on the stream.
+	View          *View `protobuf:"bytes,6,opt,name=view,proto3" json:"view,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[3]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -269,7 +536,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[3]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -282,7 +549,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{3}
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Answer) GetId() uint64 {
@@ -306,6 +573,27 @@ func (x *Answer) GetStatus() []byte {
 	return nil
 }
 
+func (x *Answer) GetTooLarge() bool {
+	if x != nil {
+		return x.TooLarge
+	}
+	return false
+}
+
+func (x *Answer) GetUnconfirmed() bool {
+	if x != nil {
+		return x.Unconfirmed
+	}
+	return false
+}
+
+func (x *Answer) GetView() *View {
+	if x != nil {
+		return x.View
+	}
+	return nil
+}
+
 // Reads is the request of a call with the method /tidemark.multiplex.v1.MultiplexService/Reads. Its parts share the
 // session, the headers, one admission and one read index.
 type Reads struct {
@@ -318,7 +606,7 @@ type Reads struct {
 
 func (x *Reads) Reset() {
 	*x = Reads{}
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[4]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -330,7 +618,7 @@ func (x *Reads) String() string {
 func (*Reads) ProtoMessage() {}
 
 func (x *Reads) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[4]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -343,7 +631,7 @@ func (x *Reads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reads.ProtoReflect.Descriptor instead.
 func (*Reads) Descriptor() ([]byte, []int) {
-	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{4}
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Reads) GetParts() []*Call {
@@ -363,7 +651,7 @@ type ReadAnswers struct {
 
 func (x *ReadAnswers) Reset() {
 	*x = ReadAnswers{}
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[5]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -375,7 +663,7 @@ func (x *ReadAnswers) String() string {
 func (*ReadAnswers) ProtoMessage() {}
 
 func (x *ReadAnswers) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[5]
+	mi := &file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -388,7 +676,7 @@ func (x *ReadAnswers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadAnswers.ProtoReflect.Descriptor instead.
 func (*ReadAnswers) Descriptor() ([]byte, []int) {
-	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{5}
+	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ReadAnswers) GetParts() []*Answer {
@@ -402,10 +690,11 @@ var File_internal_api_multiplex_multiplexpb_multiplex_proto protoreflect.FileDes
 
 const file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc = "" +
 	"\n" +
-	"2internal/api/multiplex/multiplexpb/multiplex.proto\x12\x15tidemark.multiplex.v1\"c\n" +
+	"2internal/api/multiplex/multiplexpb/multiplex.proto\x12\x15tidemark.multiplex.v1\"\x7f\n" +
 	"\x10MultiplexRequest\x121\n" +
 	"\x05calls\x18\x01 \x03(\v2\x1b.tidemark.multiplex.v1.CallR\x05calls\x12\x1c\n" +
-	"\tcancelled\x18\x02 \x03(\x04R\tcancelled\"\x8f\x02\n" +
+	"\tcancelled\x18\x02 \x03(\x04R\tcancelled\x12\x1a\n" +
+	"\bquestion\x18\x03 \x01(\x04R\bquestion\"\xa9\x03\n" +
 	"\x04Call\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\asession\x18\x02 \x01(\rR\asession\x12\x19\n" +
@@ -415,21 +704,51 @@ const file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc = "" +
 	"\x0etimeout_micros\x18\x06 \x01(\x04R\rtimeoutMicros\x12\"\n" +
 	"\rif_history_of\x18\a \x01(\fR\vifHistoryOf\x12'\n" +
 	"\x0faccept_withheld\x18\b \x01(\bR\x0eacceptWithheld\x12\x12\n" +
-	"\x04lean\x18\t \x01(\bR\x04leanB\b\n" +
-	"\x06_token\"h\n" +
+	"\x04lean\x18\t \x01(\bR\x04lean\x12%\n" +
+	"\x0eby_certificate\x18\n" +
+	" \x01(\bR\rbyCertificate\x12 \n" +
+	"\vtraceparent\x18\v \x01(\tR\vtraceparent\x12\x1e\n" +
+	"\n" +
+	"tracestate\x18\f \x01(\tR\n" +
+	"tracestate\x12/\n" +
+	"\x04read\x18\r \x01(\x0e2\x1b.tidemark.multiplex.v1.ReadR\x04readB\b\n" +
+	"\x06_token\"x\n" +
+	"\x04View\x12\x18\n" +
+	"\ahistory\x18\x01 \x01(\fR\ahistory\x12\x12\n" +
+	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x16\n" +
+	"\x06leader\x18\x03 \x01(\tR\x06leader\x12\x12\n" +
+	"\x04node\x18\x04 \x01(\tR\x04node\x12\x16\n" +
+	"\x06voters\x18\x05 \x03(\tR\x06voters\"\xe6\x01\n" +
 	"\x11MultiplexResponse\x127\n" +
 	"\aanswers\x18\x01 \x03(\v2\x1d.tidemark.multiplex.v1.AnswerR\aanswers\x12\x1a\n" +
-	"\bextended\x18\x02 \x01(\bR\bextended\"L\n" +
+	"\bextended\x18\x02 \x01(\bR\bextended\x12/\n" +
+	"\x04role\x18\x03 \x01(\x0e2\x1b.tidemark.multiplex.v1.RoleR\x04role\x12\x1a\n" +
+	"\bquestion\x18\x04 \x01(\x04R\bquestion\x12/\n" +
+	"\x04view\x18\x05 \x01(\v2\x1b.tidemark.multiplex.v1.ViewR\x04view\"\xbc\x01\n" +
 	"\x06Answer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
 	"\bresponse\x18\x02 \x01(\fR\bresponse\x12\x16\n" +
-	"\x06status\x18\x03 \x01(\fR\x06status\":\n" +
+	"\x06status\x18\x03 \x01(\fR\x06status\x12\x1b\n" +
+	"\ttoo_large\x18\x04 \x01(\bR\btooLarge\x12 \n" +
+	"\vunconfirmed\x18\x05 \x01(\bR\vunconfirmed\x12/\n" +
+	"\x04view\x18\x06 \x01(\v2\x1b.tidemark.multiplex.v1.ViewR\x04view\":\n" +
 	"\x05Reads\x121\n" +
 	"\x05parts\x18\x01 \x03(\v2\x1b.tidemark.multiplex.v1.CallR\x05parts\"B\n" +
 	"\vReadAnswers\x123\n" +
-	"\x05parts\x18\x01 \x03(\v2\x1d.tidemark.multiplex.v1.AnswerR\x05parts2v\n" +
+	"\x05parts\x18\x01 \x03(\v2\x1d.tidemark.multiplex.v1.AnswerR\x05parts*U\n" +
+	"\x04Read\x12\x14\n" +
+	"\x10READ_UNSPECIFIED\x10\x00\x12\x0e\n" +
+	"\n" +
+	"READ_PLAIN\x10\x01\x12\x14\n" +
+	"\x10READ_UNCONFIRMED\x10\x02\x12\x11\n" +
+	"\rREAD_REPEATED\x10\x03*C\n" +
+	"\x04Role\x12\x14\n" +
+	"\x10ROLE_UNSPECIFIED\x10\x00\x12\x0f\n" +
+	"\vROLE_LEADER\x10\x01\x12\x14\n" +
+	"\x10ROLE_BUSY_LEADER\x10\x022\xd6\x01\n" +
 	"\x10MultiplexService\x12b\n" +
-	"\tMultiplex\x12'.tidemark.multiplex.v1.MultiplexRequest\x1a(.tidemark.multiplex.v1.MultiplexResponse(\x010\x01B9Z7tidemark/internal/api/multiplex/multiplexpb;multiplexpbb\x06proto3"
+	"\tMultiplex\x12'.tidemark.multiplex.v1.MultiplexRequest\x1a(.tidemark.multiplex.v1.MultiplexResponse(\x010\x01\x12^\n" +
+	"\x05Share\x12'.tidemark.multiplex.v1.MultiplexRequest\x1a(.tidemark.multiplex.v1.MultiplexResponse(\x010\x01B9Z7tidemark/internal/api/multiplex/multiplexpb;multiplexpbb\x06proto3"
 
 var (
 	file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescOnce sync.Once
@@ -443,27 +762,37 @@ func file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescGZIP() []byt
 	return file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDescData
 }
 
-var file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_internal_api_multiplex_multiplexpb_multiplex_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_internal_api_multiplex_multiplexpb_multiplex_proto_goTypes = []any{
-	(*MultiplexRequest)(nil),  // 0: tidemark.multiplex.v1.MultiplexRequest
-	(*Call)(nil),              // 1: tidemark.multiplex.v1.Call
-	(*MultiplexResponse)(nil), // 2: tidemark.multiplex.v1.MultiplexResponse
-	(*Answer)(nil),            // 3: tidemark.multiplex.v1.Answer
-	(*Reads)(nil),             // 4: tidemark.multiplex.v1.Reads
-	(*ReadAnswers)(nil),       // 5: tidemark.multiplex.v1.ReadAnswers
+	(Read)(0),                 // 0: tidemark.multiplex.v1.Read
+	(Role)(0),                 // 1: tidemark.multiplex.v1.Role
+	(*MultiplexRequest)(nil),  // 2: tidemark.multiplex.v1.MultiplexRequest
+	(*Call)(nil),              // 3: tidemark.multiplex.v1.Call
+	(*View)(nil),              // 4: tidemark.multiplex.v1.View
+	(*MultiplexResponse)(nil), // 5: tidemark.multiplex.v1.MultiplexResponse
+	(*Answer)(nil),            // 6: tidemark.multiplex.v1.Answer
+	(*Reads)(nil),             // 7: tidemark.multiplex.v1.Reads
+	(*ReadAnswers)(nil),       // 8: tidemark.multiplex.v1.ReadAnswers
 }
 var file_internal_api_multiplex_multiplexpb_multiplex_proto_depIdxs = []int32{
-	1, // 0: tidemark.multiplex.v1.MultiplexRequest.calls:type_name -> tidemark.multiplex.v1.Call
-	3, // 1: tidemark.multiplex.v1.MultiplexResponse.answers:type_name -> tidemark.multiplex.v1.Answer
-	1, // 2: tidemark.multiplex.v1.Reads.parts:type_name -> tidemark.multiplex.v1.Call
-	3, // 3: tidemark.multiplex.v1.ReadAnswers.parts:type_name -> tidemark.multiplex.v1.Answer
-	0, // 4: tidemark.multiplex.v1.MultiplexService.Multiplex:input_type -> tidemark.multiplex.v1.MultiplexRequest
-	2, // 5: tidemark.multiplex.v1.MultiplexService.Multiplex:output_type -> tidemark.multiplex.v1.MultiplexResponse
-	5, // [5:6] is the sub-list for method output_type
-	4, // [4:5] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	3,  // 0: tidemark.multiplex.v1.MultiplexRequest.calls:type_name -> tidemark.multiplex.v1.Call
+	0,  // 1: tidemark.multiplex.v1.Call.read:type_name -> tidemark.multiplex.v1.Read
+	6,  // 2: tidemark.multiplex.v1.MultiplexResponse.answers:type_name -> tidemark.multiplex.v1.Answer
+	1,  // 3: tidemark.multiplex.v1.MultiplexResponse.role:type_name -> tidemark.multiplex.v1.Role
+	4,  // 4: tidemark.multiplex.v1.MultiplexResponse.view:type_name -> tidemark.multiplex.v1.View
+	4,  // 5: tidemark.multiplex.v1.Answer.view:type_name -> tidemark.multiplex.v1.View
+	3,  // 6: tidemark.multiplex.v1.Reads.parts:type_name -> tidemark.multiplex.v1.Call
+	6,  // 7: tidemark.multiplex.v1.ReadAnswers.parts:type_name -> tidemark.multiplex.v1.Answer
+	2,  // 8: tidemark.multiplex.v1.MultiplexService.Multiplex:input_type -> tidemark.multiplex.v1.MultiplexRequest
+	2,  // 9: tidemark.multiplex.v1.MultiplexService.Share:input_type -> tidemark.multiplex.v1.MultiplexRequest
+	5,  // 10: tidemark.multiplex.v1.MultiplexService.Multiplex:output_type -> tidemark.multiplex.v1.MultiplexResponse
+	5,  // 11: tidemark.multiplex.v1.MultiplexService.Share:output_type -> tidemark.multiplex.v1.MultiplexResponse
+	10, // [10:12] is the sub-list for method output_type
+	8,  // [8:10] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_internal_api_multiplex_multiplexpb_multiplex_proto_init() }
@@ -477,13 +806,14 @@ func file_internal_api_multiplex_multiplexpb_multiplex_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc), len(file_internal_api_multiplex_multiplexpb_multiplex_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   6,
+			NumEnums:      2,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_internal_api_multiplex_multiplexpb_multiplex_proto_goTypes,
 		DependencyIndexes: file_internal_api_multiplex_multiplexpb_multiplex_proto_depIdxs,
+		EnumInfos:         file_internal_api_multiplex_multiplexpb_multiplex_proto_enumTypes,
 		MessageInfos:      file_internal_api_multiplex_multiplexpb_multiplex_proto_msgTypes,
 	}.Build()
 	File_internal_api_multiplex_multiplexpb_multiplex_proto = out.File

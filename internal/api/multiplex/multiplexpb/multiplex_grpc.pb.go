@@ -20,20 +20,30 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	MultiplexService_Multiplex_FullMethodName = "/tidemark.multiplex.v1.MultiplexService/Multiplex"
+	MultiplexService_Share_FullMethodName     = "/tidemark.multiplex.v1.MultiplexService/Share"
 )
 
 // MultiplexServiceClient is the client API for MultiplexService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// MultiplexService is between gateways and nodes. It is not for other clients.
+// MultiplexService is between nodes and the Go SDK, which gateways use too. It is not for other clients.
 type MultiplexServiceClient interface {
 	// Multiplex carries unary calls of the API for many users. It needs the rights that Attach needs, and gives its
 	// caller no others: the node judges each call by the token of its session, as if it had come alone.
 	//
 	// The first response has no answers, and comes at once. Calls run concurrently, and are answered in any order. If
 	// the stream ends with OK, the calls without an answer were never begun.
+	//
+	// buf:lint:ignore RPC_REQUEST_RESPONSE_UNIQUE
 	Multiplex(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[MultiplexRequest, MultiplexResponse], error)
+	// Share is that stream for any authenticated client. It has fewer sessions, and each of its writes runs by itself.
+	// It has a name of its own because a node of 0.6 would record a client that opens Multiplex as denied.
+	//
+	// buf:lint:ignore RPC_REQUEST_RESPONSE_UNIQUE
+	// buf:lint:ignore RPC_REQUEST_STANDARD_NAME
+	// buf:lint:ignore RPC_RESPONSE_STANDARD_NAME
+	Share(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[MultiplexRequest, MultiplexResponse], error)
 }
 
 type multiplexServiceClient struct {
@@ -57,18 +67,40 @@ func (c *multiplexServiceClient) Multiplex(ctx context.Context, opts ...grpc.Cal
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type MultiplexService_MultiplexClient = grpc.BidiStreamingClient[MultiplexRequest, MultiplexResponse]
 
+func (c *multiplexServiceClient) Share(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[MultiplexRequest, MultiplexResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &MultiplexService_ServiceDesc.Streams[1], MultiplexService_Share_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[MultiplexRequest, MultiplexResponse]{ClientStream: stream}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type MultiplexService_ShareClient = grpc.BidiStreamingClient[MultiplexRequest, MultiplexResponse]
+
 // MultiplexServiceServer is the server API for MultiplexService service.
 // All implementations must embed UnimplementedMultiplexServiceServer
 // for forward compatibility.
 //
-// MultiplexService is between gateways and nodes. It is not for other clients.
+// MultiplexService is between nodes and the Go SDK, which gateways use too. It is not for other clients.
 type MultiplexServiceServer interface {
 	// Multiplex carries unary calls of the API for many users. It needs the rights that Attach needs, and gives its
 	// caller no others: the node judges each call by the token of its session, as if it had come alone.
 	//
 	// The first response has no answers, and comes at once. Calls run concurrently, and are answered in any order. If
 	// the stream ends with OK, the calls without an answer were never begun.
+	//
+	// buf:lint:ignore RPC_REQUEST_RESPONSE_UNIQUE
 	Multiplex(grpc.BidiStreamingServer[MultiplexRequest, MultiplexResponse]) error
+	// Share is that stream for any authenticated client. It has fewer sessions, and each of its writes runs by itself.
+	// It has a name of its own because a node of 0.6 would record a client that opens Multiplex as denied.
+	//
+	// buf:lint:ignore RPC_REQUEST_RESPONSE_UNIQUE
+	// buf:lint:ignore RPC_REQUEST_STANDARD_NAME
+	// buf:lint:ignore RPC_RESPONSE_STANDARD_NAME
+	Share(grpc.BidiStreamingServer[MultiplexRequest, MultiplexResponse]) error
 	mustEmbedUnimplementedMultiplexServiceServer()
 }
 
@@ -81,6 +113,9 @@ type UnimplementedMultiplexServiceServer struct{}
 
 func (UnimplementedMultiplexServiceServer) Multiplex(grpc.BidiStreamingServer[MultiplexRequest, MultiplexResponse]) error {
 	return status.Error(codes.Unimplemented, "method Multiplex not implemented")
+}
+func (UnimplementedMultiplexServiceServer) Share(grpc.BidiStreamingServer[MultiplexRequest, MultiplexResponse]) error {
+	return status.Error(codes.Unimplemented, "method Share not implemented")
 }
 func (UnimplementedMultiplexServiceServer) mustEmbedUnimplementedMultiplexServiceServer() {}
 func (UnimplementedMultiplexServiceServer) testEmbeddedByValue()                          {}
@@ -110,6 +145,13 @@ func _MultiplexService_Multiplex_Handler(srv interface{}, stream grpc.ServerStre
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type MultiplexService_MultiplexServer = grpc.BidiStreamingServer[MultiplexRequest, MultiplexResponse]
 
+func _MultiplexService_Share_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(MultiplexServiceServer).Share(&grpc.GenericServerStream[MultiplexRequest, MultiplexResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type MultiplexService_ShareServer = grpc.BidiStreamingServer[MultiplexRequest, MultiplexResponse]
+
 // MultiplexService_ServiceDesc is the grpc.ServiceDesc for MultiplexService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -121,6 +163,12 @@ var MultiplexService_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "Multiplex",
 			Handler:       _MultiplexService_Multiplex_Handler,
+			ServerStreams: true,
+			ClientStreams: true,
+		},
+		{
+			StreamName:    "Share",
+			Handler:       _MultiplexService_Share_Handler,
 			ServerStreams: true,
 			ClientStreams: true,
 		},
