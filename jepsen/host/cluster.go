@@ -238,7 +238,8 @@ func (h *Host) Endpoints() []string {
 func (h *Host) Describe() string {
 	var can, cannot []string
 	for _, feature := range []Feature{
-		FeatureCut, FeatureDelay, FeatureLoss, FeatureBandwidth, FeatureDisk, FeatureClock, FeatureMove, FeatureUpgrade,
+		FeatureCut, FeatureRefuse, FeatureDelay, FeatureLoss, FeatureBandwidth, FeatureDisk, FeatureClock, FeatureMove,
+		FeatureUpgrade,
 	} {
 		if h.Supports(feature) {
 			can = append(can, string(feature))

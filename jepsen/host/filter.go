@@ -54,6 +54,11 @@ func (f *filter) set(faults map[netip.Addr]link) error {
 		if l.cut {
 			f.rule(from, &expr.Verdict{Kind: expr.VerdictDrop})
 		}
+		if l.refuse {
+			f.rule(from, &expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
+				&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
+				&expr.Reject{Type: unix.NFT_REJECT_TCP_RST})
+		}
 		if l.loss > 0 {
 			f.rule(from, lose(l.loss)...)
 		}

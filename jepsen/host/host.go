@@ -22,6 +22,8 @@ type Feature string
 const (
 	// FeatureCut supports Cut, Partition and Heal, also in one direction.
 	FeatureCut Feature = "cut"
+	// FeatureRefuse supports Refuse.
+	FeatureRefuse Feature = "refuse"
 	// FeatureDelay supports Slow.
 	FeatureDelay Feature = "delay"
 	// FeatureLoss supports Lossy.
@@ -69,6 +71,9 @@ type Cluster interface {
 	// them, and a node in no group is isolated. Clients still reach all nodes. Partition replaces
 	// all earlier cuts between nodes.
 	Partition(groups ...[]NodeID) error
+	// Refuse has a node refuse all other nodes, as a firewall that rejects does. Their connections to it break, so it
+	// seems dead to them. Clients still reach it. Heal ends it.
+	Refuse(id NodeID) error
 	// Slow delays everything from one node to the other by delay plus or minus jitter, in order; 0
 	// ends it.
 	Slow(from, to NodeID, delay, jitter time.Duration) error
@@ -161,6 +166,8 @@ type Stats struct {
 	FirstLogIndex, LastLogIndex uint64
 	// SmallQuestions counts those of its read index rounds, and CommitsLearned the commits that it has learned early.
 	SmallQuestions, CommitsLearned uint64
+	// UnconfirmedReads counts the reads that it has left to clients to confirm, and RepeatedReads those that they did not.
+	UnconfirmedReads, RepeatedReads uint64
 	// LogBytes and StoreBytes are the sizes on the disk. FiltersLoading counts the filters that the store is filling.
 	LogBytes, StoreBytes, FiltersLoading int
 }

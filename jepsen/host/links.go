@@ -65,6 +65,17 @@ func (h *Host) Partition(groups ...[]NodeID) error {
 	return errors.Join(errs...)
 }
 
+// Refuse implements Cluster.
+func (h *Host) Refuse(id NodeID) error {
+	var pairs []pair
+	for _, n := range h.Nodes() {
+		if n.ID() != id {
+			pairs = append(pairs, pair{n.ID(), id})
+		}
+	}
+	return h.change(FeatureRefuse, func(l *link) { l.refuse = true }, pairs...)
+}
+
 // Slow implements Cluster.
 func (h *Host) Slow(from, to NodeID, delay, jitter time.Duration) error {
 	if delay < 0 || jitter < 0 || jitter > delay {

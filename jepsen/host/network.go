@@ -41,7 +41,8 @@ type addresses struct {
 
 // link is the set of faults in one direction between two nodes.
 type link struct {
-	cut           bool
+	// cut drops all packets, and refuse answers them with a reset.
+	cut, refuse   bool
 	delay, jitter time.Duration
 	// loss is in units of 1/lossUnit.
 	loss uint32

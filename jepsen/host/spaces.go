@@ -91,9 +91,10 @@ func newSpaces() (_ *spaces, err error) {
 func (m *space) probe(bridge *netlink.Handle) []Feature {
 	var can []Feature
 	for feature, faults := range map[Feature]link{
-		FeatureCut:   {cut: true},
-		FeatureLoss:  {loss: 1},
-		FeatureDelay: {delay: 1},
+		FeatureCut:    {cut: true},
+		FeatureRefuse: {refuse: true},
+		FeatureLoss:   {loss: 1},
+		FeatureDelay:  {delay: 1},
 	} {
 		nobody := subnet.Addr()
 		if m.filter.set(map[netip.Addr]link{nobody: faults}) == nil {
@@ -237,7 +238,32 @@ func (s *spaces) arrive(to NodeID, faults map[NodeID]link) error {
 	if err := s.members[to].filter.set(byAddress); err != nil {
 		return fmt.Errorf("packet filter of %s: %w", to, err)
 	}
+	for from, l := range faults {
+		if l.refuse {
+			s.members[to].abort(s.members[from].ip)
+		}
+	}
 	return nil
+}
+
+// abort resets the connections that a node has opened to the Raft port of a peer. A filter resets a connection only with
+// its next packet, and that is all that happens on a kernel that cannot destroy sockets. Accepted connections are left
+// to the filter: if one has just ended, the kernel would destroy the listener in its place.
+func (m *space) abort(peer netip.Addr) {
+	diag, err := netlink.NewHandleAt(m.ns, unix.NETLINK_INET_DIAG)
+	if err != nil {
+		return
+	}
+	defer diag.Close()
+	for _, family := range []uint8{unix.AF_INET, unix.AF_INET6} {
+		sockets, _ := diag.SocketDiagTCP(family)
+		for _, socket := range sockets {
+			if id := socket.ID; id.Destination.Equal(peer.AsSlice()) && id.DestinationPort == raftPort {
+				_ = diag.SocketDestroy(&net.TCPAddr{IP: id.Source, Port: int(id.SourcePort)},
+					&net.TCPAddr{IP: id.Destination, Port: int(id.DestinationPort)})
+			}
+		}
+	}
 }
 
 func (s *spaces) bandwidth(id NodeID, bytesPerSecond uint64) error {

@@ -52,6 +52,8 @@ func (n *node) Stats(ctx context.Context) (Stats, error) {
 	stats.SnapshotsInstalled = metric(page, "tidemark_raft_snapshots_installed_total")
 	stats.SnapshotsOpened = metric(page, "tidemark_raft_snapshots_sent_total")
 	stats.SmallQuestions = metric(page, `tidemark_raft_read_index_questions_total{format="small"}`)
+	stats.UnconfirmedReads = metric(page, "tidemark_rpc_reads_unconfirmed_total")
+	stats.RepeatedReads = metric(page, "tidemark_rpc_reads_repeated_total")
 	stats.CommitsLearned = metric(page, `tidemark_raft_commits_learned_total{source="read_index"}`) +
 		metric(page, `tidemark_raft_commits_learned_total{source="announcement"}`)
 	return stats, nil

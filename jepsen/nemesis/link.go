@@ -29,6 +29,10 @@ func links() []named {
 			return [][]host.NodeID{n[:k], n[k:]}
 		}),
 		{name: "cut-leader", lane: Links, needs: cut, what: "the leader is cut off from the others", inject: cutLeader},
+		{
+			name: "refuse-leader", lane: Links, needs: []host.Feature{host.FeatureRefuse},
+			what: "the leader refuses the connections of the others, which take it for dead", inject: refuseLeader,
+		},
 		partition("ring", "each node sees a majority, and no two see the same one", ring),
 		partition("bridge", "two halves that see each other only "+
 			"through one node", func(n []host.NodeID) [][]host.NodeID {
@@ -90,6 +94,16 @@ func cutLeader(ctx context.Context, w *World) (Harm, error) {
 		return Harm{}, errNoLeader
 	}
 	return part(w, alone(w, leader.ID()))
+}
+
+func refuseLeader(ctx context.Context, w *World) (Harm, error) {
+	leader, ok := w.Cluster.Leader(ctx)
+	if !ok {
+		return Harm{}, errNoLeader
+	}
+	id := leader.ID()
+	return Harm{Target: string(id), Detail: "refuses the others", Whole: alone(w, id), Heal: w.Cluster.Heal},
+		w.Cluster.Refuse(id)
 }
 
 // alone are the groups in which one node stands alone.

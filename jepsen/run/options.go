@@ -62,6 +62,8 @@ type Options struct {
 	Env, Args []string
 	// Loopback does without network namespaces, NoDisk without the disks that nemeses can harm.
 	Loopback, NoDisk bool
+	// Partial adds clients that reach only some of the nodes.
+	Partial bool
 	// Gateways is how many gateways run. They bring their own workloads and nemeses, beside those that are named.
 	Gateways int
 	// Devices is how many devices of package device chat through the gateways.

@@ -61,6 +61,7 @@ func (r *run) sampleNode(ctx context.Context, n host.Node) {
 		s.MemoryBytes, s.Goroutines, s.FileDescriptors = stats.MemoryBytes, stats.Goroutines, stats.FileDescriptors
 		s.SmallQuestions = stats.SmallQuestions
 		s.CommitsLearned = stats.CommitsLearned
+		s.UnconfirmedReads, s.RepeatedReads = stats.UnconfirmedReads, stats.RepeatedReads
 	}
 	r.recorder.Sample(s)
 }

@@ -13,10 +13,13 @@ import (
 func describeShortcuts(samples []history.Sample) string {
 	questions := total(samples, func(s *history.Sample) uint64 { return s.SmallQuestions })
 	learned := total(samples, func(s *history.Sample) uint64 { return s.CommitsLearned })
-	if questions == 0 && learned == 0 {
+	unconfirmed := total(samples, func(s *history.Sample) uint64 { return s.UnconfirmedReads })
+	repeated := total(samples, func(s *history.Sample) uint64 { return s.RepeatedReads })
+	if questions == 0 && learned == 0 && unconfirmed == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; reads: %d small questions, %d commits learned early", questions, learned)
+	return fmt.Sprintf("; reads: %d left to clients to confirm, %d of them repeated, %d small questions, "+
+		"%d commits learned early", unconfirmed, repeated, questions, learned)
 }
 
 // total adds up a counter that begins anew with each process. A sample with 0 has no metrics, or nothing to add.

@@ -33,7 +33,8 @@ func bugsCommand() *cobra.Command {
 		Short: "Plant bugs in the server, and see that each is found by the right checker",
 		Long: `Builds a server that can have bugs on purpose, and looks for each of them with the
 seeds 1, 2, … until a checker finds it that is there for such a bug. The same server
-without a bug must pass.`,
+without a bug must pass. A harness that was itself built and started with a bug of the
+SDK looks for that one alone.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			searches, err := searchesFor(bugs, selftest)
@@ -70,6 +71,9 @@ without a bug must pass.`,
 
 // searchesFor are the searches for the bugs, or all if none is named.
 func searchesFor(bugs []string, selftest bool) ([]hunt.Search, error) {
+	if i := slices.IndexFunc(hunt.OfClients, func(s hunt.Search) bool { return planted.Is(s.Bug) }); i >= 0 {
+		return hunt.OfClients[i : i+1], nil // the clients of any other search would have that bug too
+	}
 	known := slices.Concat(planted.All(), planted.OfHooks(), planted.OfArchive())
 	for _, bug := range bugs {
 		if !slices.Contains(known, planted.Bug(bug)) {

@@ -65,6 +65,7 @@ func flagsOf(flags *pflag.FlagSet, o *run.Options) {
 		"let each nemesis have that many turns, and end then; --duration is the most that may take")
 	flags.Uint64Var(&o.Seed, "seed", 1, "of everything that is chosen at random")
 	flags.IntVar(&o.Rate, "rate", o.Rate, "about how many operations clients begin in a second")
+	flags.BoolVar(&o.Partial, "partial", false, "add clients that reach only some of the nodes")
 	flags.IntVar(&o.Gateways, "gateways", 0, "how many gateways run, with workloads and nemeses of their own")
 	flags.IntVar(&o.Devices, "devices", 0, "how many devices with a store of their own chat through the gateways")
 	flags.IntVar(&o.Participants, "participants", 0,
