@@ -164,11 +164,11 @@ func memoryMetrics(b *overload.Budget) []prometheus.Collector {
 			Help: "Connections that were closed because slow clients held too much memory.",
 		}, func() float64 { return float64(b.Evicted()) }),
 	}
-	for use, bytes := range b.Gauges() {
+	for kind, use := range overload.KindNames {
 		all = append(all, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "tidemark_rpc_memory_bytes", ConstLabels: prometheus.Labels{"use": use},
 			Help: "Memory of calls, by use: unread requests, unsent replies, streamed responses, and working.",
-		}, bytes))
+		}, func() float64 { return float64(b.Held(overload.Kind(kind))) }))
 	}
 	return all
 }

@@ -120,6 +120,32 @@ func testARequestWithoutRoomIsNotRead(t *testing.T) {
 	eventually(t, "nothing stays charged", func() bool { return d.service.Memory().Charged() == 0 })
 }
 
+func TestLargeRequestsLeaveRoomForSmallOnes(t *testing.T) { bubble.Run(t, testRoomForSmallRequests) }
+func testRoomForSmallRequests(t *testing.T) {
+	var account *overload.Account
+	d := open(t, newNetwork(), leadingNode(), func(o *Options) {
+		withSmallBudget(o)
+		o.ServerOptions = append(o.ServerOptions, grpc.ChainUnaryInterceptor(
+			func(ctx context.Context, request any, _ *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
+				account = accountOf(ctx)
+				return handler(ctx, request)
+			}))
+	})
+	must.Get(d.timelines.Append(testContext(t), tagged(1, nil).GetAppend()))
+	stream := openStream(t, testContext(t), d)
+	// One user of a relay has uploads on the way, and then the connection's share shrinks.
+	for account.Take(overload.Unread, 250_000) {
+	}
+	d.service.Memory().Open(nil).Add(overload.Working, smallBudget/4)
+	send(t, stream, tagged(2, nil))
+	if _, err := stream.Recv(); err != nil {
+		t.Errorf("the stream of another user ends with %v", err)
+	}
+	if _, err := d.timelines.Append(testContext(t), tagged(3, nil).GetAppend()); err != nil {
+		t.Errorf("a small append gets %v", err)
+	}
+}
+
 func TestAFullPortNamesItsLimit(t *testing.T) { bubble.Run(t, testAFullPortNamesItsLimit) }
 func testAFullPortNamesItsLimit(t *testing.T) {
 	w := newNetwork()

@@ -22,10 +22,11 @@ const (
 	kinds
 )
 
-var kindNames = [kinds]string{"unread", "unsent", "streamed", "working"}
+// KindNames has the name of each Kind.
+var KindNames = [kinds]string{"unread", "unsent", "streamed", "working"}
 
 const (
-	// Allowance is what an account always gets. A small call on a quiet connection is thus never refused.
+	// Allowance is what an account always gets of each kind. A small call on a quiet connection is thus never refused.
 	Allowance = 32 << 10
 	// maxWaiters bounds the calls that wait for slow connections, because each counts among the calls in flight.
 	maxWaiters = 1024
@@ -69,7 +70,7 @@ func AccountOf(ctx context.Context) *Account {
 
 // Add charges memory that exists already, or releases it if n is negative.
 func (a *Account) Add(kind Kind, n int64) {
-	if a != nil {
+	if a != nil && n != 0 {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		a.add(kind, n)
@@ -94,15 +95,11 @@ func (a *Account) Take(kind Kind, n int64) bool {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	fits := a.fits(a.held[kind], n)
+	fits := !a.evicted && a.budget.fits(kind, a.held[kind], n)
 	if fits {
 		a.add(kind, n)
 	}
 	return fits
-}
-
-func (a *Account) fits(own, n int64) bool {
-	return !a.evicted && (a.total+n <= Allowance || a.budget.fits(own, n))
 }
 
 func (a *Account) add(kind Kind, n int64) {
@@ -113,7 +110,6 @@ func (a *Account) add(kind Kind, n int64) {
 	a.held[kind] += n
 	a.total += n
 	b.byKind[kind].Add(n)
-	b.charged.Add(n)
 	if n < 0 && kind != Working {
 		a.moved -= n
 		a.ease()
@@ -180,9 +176,9 @@ func (a *Account) tryReserve(n int64, hasTurn bool) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if n == 0 {
-		return a.fits(a.held[Unsent], 0)
+		return !a.evicted && a.budget.fits(Unsent, a.held[Unsent], 0)
 	}
-	if (!hasTurn && len(a.turn) > 0) || !a.fits(a.held[Unsent]+a.reserved, n) {
+	if a.evicted || (!hasTurn && len(a.turn) > 0) || !a.budget.fits(Unsent, a.held[Unsent]+a.reserved, n) {
 		return false
 	}
 	a.reserved += n

@@ -3,7 +3,6 @@ package overload
 import (
 	"cmp"
 	"context"
-	"iter"
 	"maps"
 	"slices"
 	"sync"
@@ -21,20 +20,20 @@ const DefaultBudget = 512 << 20
 // The accounts meet three bounds, in this order:
 //
 //   - One account gets a quarter of what all leave of five eighths. A slow connection thus waits, and others do not.
-//   - An account that holds nothing still gets one message. Beyond five eighths, the slowest connections are closed.
+//   - However little that is, it gets one message, or a 128th. Beyond five eighths, the slowest connections are closed.
 //   - Beyond three quarters, nothing large is read from a client or from the store.
 //
 // Its methods are safe for concurrent use.
 type Budget struct {
 	// Requests has the encoded size of admitted requests, and Pages the room for pages that are being read. Both
-	// shrink while the accounts grow.
+	// shrink while the accounts grow. In one pool, reads could hold all as requests and wait for pages forever.
 	Requests, Pages *Pool
 
 	size, part int64
 	shares     Shares
-	// charged is the sum of byKind. reserved is the room for pages that accounts have reserved.
-	charged, reserved atomic.Int64
-	byKind            [kinds]atomic.Int64
+	byKind     [kinds]atomic.Int64
+	// reserved is the room for pages that accounts have reserved.
+	reserved atomic.Int64
 	// level is what the pools were last sized for, in steps.
 	level            atomic.Int64
 	waiters, evicted atomic.Int64
@@ -81,29 +80,27 @@ func (b *Budget) Size() int64 { return b.size }
 // Evicted returns how many slow connections were closed.
 func (b *Budget) Evicted() int64 { return b.evicted.Load() }
 
-// Gauges returns the name of each use of the budget, with a function that returns its bytes.
-func (b *Budget) Gauges() iter.Seq2[string, func() float64] {
-	return func(yield func(string, func() float64) bool) {
-		for kind, name := range kindNames {
-			bytes := func() float64 { return float64(b.byKind[kind].Load()) }
-			if Kind(kind) == Working {
-				bytes = func() float64 { return float64(b.byKind[kind].Load() + b.pooled()) }
-			}
-			if !yield(name, bytes) {
-				return
-			}
-		}
+// Held returns the bytes of one use. Those of the pools count as Working.
+func (b *Budget) Held(kind Kind) int64 {
+	if kind == Working {
+		return b.byKind[kind].Load() + b.pooled()
 	}
+	return b.byKind[kind].Load()
 }
 
 // Charged returns what all accounts hold.
-func (b *Budget) Charged() int64 { return b.charged.Load() }
+func (b *Budget) Charged() (sum int64) {
+	for kind := range b.byKind {
+		sum += b.byKind[kind].Load()
+	}
+	return sum
+}
 
 // Tight reports whether the accounts hold so much that a stream should not work ahead of its client.
-func (b *Budget) Tight() bool { return b.charged.Load() > b.size/16 }
+func (b *Budget) Tight() bool { return b.Charged() > b.size/16 }
 
 // Full reports whether the accounts hold so much that no further reply should be made.
-func (b *Budget) Full() bool { return b.charged.Load() > b.size/4*3 }
+func (b *Budget) Full() bool { return b.Charged() > b.size/4*3 }
 
 // AwaitRoom returns when the budget is not Full, or the error of ctx. Slow connections are being closed meanwhile.
 func (b *Budget) AwaitRoom(ctx context.Context) error {
@@ -120,17 +117,22 @@ func (b *Budget) AwaitRoom(ctx context.Context) error {
 func (b *Budget) pooled() int64 { return requestCopies*b.Requests.Used() + b.Pages.Used() }
 
 // excess returns how far the accounts are above what slow connections may keep.
-func (b *Budget) excess() int64 { return b.charged.Load() - b.size/8*5 }
+func (b *Budget) excess() int64 { return b.Charged() - b.size/8*5 }
 
-// fits reports whether an account that has own bytes for a purpose may have n more.
-func (b *Budget) fits(own, n int64) bool {
-	charged := b.charged.Load()
+// fits reports whether an account that has own bytes of a kind may have n more.
+func (b *Budget) fits(kind Kind, own, n int64) bool {
+	charged, least := b.Charged(), b.size/128
+	if kind == Unread && n <= Allowance {
+		// That is more than large requests ever get. A relay or a gateway has the calls of many users on one connection,
+		// and a stream ends if one of its requests is refused.
+		least = b.size / 6
+	}
 	switch {
-	case charged+own+n <= b.size/32:
+	case own+n <= Allowance:
 		return true
 	case charged+n > b.size/4*3:
 		return false
-	case own <= Allowance:
+	case own <= Allowance, own+n <= least:
 		return true
 	}
 	return own+n <= min(-b.excess()-b.reserved.Load(), b.size-charged-b.pooled())/4
@@ -139,12 +141,12 @@ func (b *Budget) fits(own, n int64) bool {
 // follow sizes the pools for what the accounts leave, and begins to watch for slow connections if that is due.
 func (b *Budget) follow() {
 	step := b.size / steps
-	if b.charged.Load()/step == b.level.Load() {
+	if b.Charged()/step == b.level.Load() {
 		return
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	level := b.charged.Load() / step
+	level := b.Charged() / step
 	b.level.Store(level)
 	part := max(b.part*max(steps-level, steps/8)/steps, 1)
 	b.Requests.resize(part, b.shares.Of(part))

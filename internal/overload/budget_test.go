@@ -73,3 +73,15 @@ func TestOnlySlowConnectionsAreClosed(t *testing.T) {
 		}
 	})
 }
+
+func TestSlowConnectionsLeaveOthersMoreThanOneMessage(t *testing.T) {
+	b := NewBudget(DefaultBudget, Shares{})
+	b.Open(nil).Add(Streamed, DefaultBudget/8*5-mib) // too little for any to be closed
+	a := b.Open(nil)
+	if !a.Take(Unread, mib) || !a.Take(Unread, mib) {
+		t.Error("a second request is refused")
+	}
+	if !a.tryReserve(mib, false) || !a.tryReserve(mib, false) {
+		t.Error("a second read waits")
+	}
+}
