@@ -29,8 +29,8 @@ type frame struct {
 	gap *gap
 	// size is about the memory that the frame holds.
 	size int
-	// claimed says that a session is charged for the frame.
-	claimed atomic.Bool
+	// holders counts the sessions that have queued the frame.
+	holders atomic.Int64
 
 	encodings [encodings]struct {
 		once sync.Once

@@ -37,9 +37,9 @@ func (s *session) settleRequests(size int) {
 	}
 }
 
-// claim counts a frame for this queue, unless another one has it: a post to thousands of devices exists once.
-func (q *sendQueue) claim(f *frame) {
-	if !f.claimed.Load() && !f.claimed.Swap(true) {
-		q.own += f.size
-	}
-}
+// A frame keeps its content beside its encoding, which is a third larger as JSON.
+const frameThirds = 7
+
+// claim counts a frame for this queue: the nth holder gets an nth. A post to thousands of devices exists once, but any
+// of them may be the one that keeps it.
+func (q *sendQueue) claim(f *frame) { q.own += int(int64(f.size) * frameThirds / 3 / f.holders.Add(1)) }

@@ -1,12 +1,15 @@
 package gateway
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
 
 	"tidemark/internal/testbed/bubble"
+	"tidemark/internal/testbed/must"
 	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 func TestSlowDevicesKeepWithinTheBudget(t *testing.T) {
@@ -41,5 +44,20 @@ func testAFullGatewayNamesItsLimit(t *testing.T) {
 	}
 	if body := s.want(429, "GET /v1/timelines/a/messages", ""); !strings.Contains(body, limit) {
 		t.Errorf("a request gets %s", body)
+	}
+}
+
+func TestAFrameIsChargedForWhatItKeeps(t *testing.T) {
+	read := &pb.ReadResponse{Messages: []*pb.Message{{Payload: make([]byte, 250_000)}}}
+	f := newFrame(&pb.GatewayFrame{Content: &pb.GatewayFrame_Read{Read: read}})
+	kept := 250_000 + len(bytes.Join(must.Get(f.encoded(asJSON)), nil))
+	queues, all := make([]sendQueue, 10_000), 0
+	for i := range queues {
+		queues[i].add(f)
+		all += queues[i].own
+	}
+	// The second device may be the slow one.
+	if first, second := queues[0].own, queues[1].own; first < kept || second < kept/2 || all > 10*kept {
+		t.Errorf("of %d bytes, two devices are charged %d and %d, and all together %d", kept, first, second, all)
 	}
 }
