@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -157,9 +156,7 @@ type connections struct {
 // connectionInfo is the credentials.AuthInfo of a connection.
 type connectionInfo struct {
 	*authn.Connection
-	// client is nil for the connection of a member.
-	client *clientConn
-	meter  *meteredConn
+	meter *meteredConn
 	// unverified counts the calls that have an identifyKey and have not used it.
 	unverified *atomic.Int32
 }
@@ -180,10 +177,8 @@ func (known connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentia
 		}
 	case ofMember:
 		c.OfMember = true
-		return meter, connectionInfo{c, nil, meter, new(atomic.Int32)}, nil
 	}
-	client := &clientConn{Conn: meter, opened: time.Now()}
-	return client, connectionInfo{c, client, meter, new(atomic.Int32)}, err
+	return meter, connectionInfo{c, meter, new(atomic.Int32)}, err
 }
 
 // ClientHandshake implements credentials.TransportCredentials, as do the methods below.

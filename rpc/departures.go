@@ -101,8 +101,8 @@ func (d *departures) ended(ctx context.Context, fullMethod string, told error) {
 		return
 	}
 	info, _ := from.AuthInfo.(connectionInfo)
-	if info.client != nil && time.Since(info.client.opened) >= minConnectionAge {
-		info.client.goAway()
+	if info.meter != nil && !info.OfMember && time.Since(info.meter.opened) >= minConnectionAge {
+		info.meter.goAway()
 	}
 }
 

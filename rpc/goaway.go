@@ -1,12 +1,6 @@
 package rpc
 
-import (
-	"encoding/binary"
-	"net"
-	"sync"
-	"sync/atomic"
-	"time"
-)
+import "encoding/binary"
 
 // The frames of HTTP/2 (RFC 9113, section 4.1). A header has the length of the payload in three bytes, then the type,
 // the flags and the stream.
@@ -31,53 +25,41 @@ func (h *frameHeader) stream() uint32 {
 // flight finish (RFC 9113, section 6.8). The client closes the connection after them.
 var goAwayFrame = []byte{0, 0, 8, goAwayType, 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 
-// clientConn is the connection of a client, above TLS. It can put a GOAWAY between the frames that gRPC writes.
-// gRPC itself (v1.85) sends one only on all connections of a server at once, or at a fixed age. The last stream id of a
-// connection must never rise, so clientConn sends none after any other.
-type clientConn struct {
-	net.Conn
-	opened time.Time
-	asked  atomic.Bool
-
-	// mu is held during a write, and guards frames, which follows all that either writer has sent.
-	mu     sync.Mutex
-	frames framePosition
-}
-
 // goAway makes the client use a new connection for its next call. It does not wait.
-func (c *clientConn) goAway() {
+//
+// gRPC itself (v1.85) sends a GOAWAY only on all connections of a server at once, or at a fixed age.
+func (c *meteredConn) goAway() {
 	if c.asked.Swap(true) {
 		return
 	}
 	// gRPC may write nothing more, as after a call that the client has cancelled.
 	go func() {
-		if c.mu.TryLock() {
-			defer c.mu.Unlock()
+		if c.writer.TryLock() {
+			defer c.writer.Unlock()
 			_ = c.sendGoAway() // gRPC notices a broken connection by itself
 		}
 	}()
 }
 
-// sendGoAway writes the frame if it is due and may come next. The caller holds mu.
-func (c *clientConn) sendGoAway() error {
-	if !c.asked.Load() || c.frames.goneAway || !c.frames.isBetween() {
+// sendGoAway writes the frame if it is due and may come next. The last stream id of a connection must never rise, so
+// it follows no other GOAWAY. The caller holds writer.
+func (c *meteredConn) sendGoAway() error {
+	if !c.asked.Load() || c.out.goneAway || !c.out.isBetween() {
 		return nil
 	}
-	c.frames.follow(goAwayFrame, nil)
-	_, err := c.Conn.Write(goAwayFrame)
+	_, err := c.write(goAwayFrame)
 	return err
 }
 
 // Write implements net.Conn.
-func (c *clientConn) Write(p []byte) (int, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (c *meteredConn) Write(p []byte) (int, error) {
+	c.writer.Lock()
+	defer c.writer.Unlock()
 	// First, so that the client knows before it retries the call that p refuses.
 	if err := c.sendGoAway(); err != nil {
 		return 0, err
 	}
-	n, err := c.Conn.Write(p)
-	c.frames.follow(p[:n], nil)
+	n, err := c.write(p)
 	if err == nil {
 		err = c.sendGoAway()
 	}
@@ -100,18 +82,12 @@ type framePosition struct {
 // isBetween reports whether a frame of any type may come next.
 func (f *framePosition) isBetween() bool { return f.have == 0 && f.payload == 0 && !f.continues }
 
-// frameWatcher receives the header of each frame, and the payload of frames of data in parts.
-type frameWatcher interface {
-	sawHeader(*frameHeader)
-	sawData(stream uint32, data []byte)
-}
-
-// follow moves past the next bytes of the stream. The watcher may be nil.
-func (f *framePosition) follow(p []byte, watcher frameWatcher) {
-	for h := &f.header; ; {
+// follow moves past the next bytes that are written, and releases what they complete. The caller holds writer and mu.
+func (c *meteredConn) follow(p []byte) {
+	for f, h := &c.out, &c.out.header; ; {
 		skipped := min(f.payload, len(p))
-		if watcher != nil && skipped > 0 && h.kind() == dataFrame {
-			watcher.sawData(h.stream(), p[:skipped])
+		if skipped > 0 && h.kind() == dataFrame {
+			c.sawData(h.stream(), p[:skipped])
 		}
 		f.payload -= skipped
 		copied := copy(h[f.have:], p[skipped:])
@@ -124,8 +100,9 @@ func (f *framePosition) follow(p []byte, watcher frameWatcher) {
 		f.continues = hasHeaders && h.flags()&endHeadersFlag == 0
 		f.goneAway = f.goneAway || h.kind() == goAwayType
 		f.have, f.payload = 0, h.length()
-		if watcher != nil {
-			watcher.sawHeader(h)
+		ends := h.kind() == resetFrame || (h.kind() == headersFrame && h.endsStream())
+		if ends && c.calls[h.stream()] != nil {
+			c.calls[h.stream()].end()
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"net"
 	"slices"
 	"testing"
+
+	"tidemark/internal/overload"
 )
 
 // writtenConn keeps what is written to it.
@@ -30,7 +32,7 @@ func TestGoAwayInterruptsNoFrame(t *testing.T) {
 	for size := 1; size < 30; size++ {
 		for askedAt := 0; askedAt < len(stream); askedAt += size {
 			below := &writtenConn{}
-			c := &clientConn{Conn: below}
+			c := newMeteredConn(below, overload.NewBudget(1, overload.Shares{}))
 			for at := 0; at < len(stream); at += size {
 				c.asked.Store(at >= askedAt)
 				if _, err := c.Write(stream[at:min(at+size, len(stream))]); err != nil {
@@ -56,7 +58,7 @@ func TestNoGoAwayFollowsThatOfGRPC(t *testing.T) {
 	stream := slices.Concat(lastStreamIs3, []byte{0, 0, 0, headersFrame, endHeadersFlag, 0, 0, 0, 1})
 	for askedAt := 1; askedAt < len(stream); askedAt++ {
 		below := &writtenConn{}
-		c := &clientConn{Conn: below}
+		c := newMeteredConn(below, overload.NewBudget(1, overload.Shares{}))
 		for _, part := range [][]byte{stream[:askedAt], stream[askedAt:]} {
 			if _, err := c.Write(part); err != nil {
 				t.Fatal(err)

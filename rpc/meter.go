@@ -6,6 +6,8 @@ import (
 	"encoding/binary"
 	"net"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"tidemark/internal/api/requests"
 	"tidemark/internal/overload"
@@ -34,6 +36,13 @@ type meteredConn struct {
 	net.Conn
 	budget  *overload.Budget
 	account *overload.Account
+	opened  time.Time
+	// asked says that goAway was called.
+	asked atomic.Bool
+
+	// writer is held during a write, and guards out.
+	writer sync.Mutex
+	out    framePosition
 
 	// These belong to the reader. Read returns bytes of one frame at a time, and left is the rest of that frame. When
 	// gRPC begins a call, headers is therefore the header of that call's first frame.
@@ -43,7 +52,6 @@ type meteredConn struct {
 
 	mu    sync.Mutex // guards the fields below, and those of all calls
 	calls map[uint32]*meteredCall
-	out   framePosition
 	// cancelled has the calls that the client has reset during a write. gRPC drops their replies only after it.
 	cancelled []*meteredCall
 	writing   bool
@@ -51,7 +59,7 @@ type meteredConn struct {
 
 func newMeteredConn(conn net.Conn, budget *overload.Budget) *meteredConn {
 	return &meteredConn{
-		Conn: conn, budget: budget, account: budget.Open(func() { go conn.Close() }),
+		Conn: conn, budget: budget, account: budget.Open(func() { go conn.Close() }), opened: time.Now(),
 		in: bufio.NewReaderSize(conn, 2*maxFrameBytes), left: prefaceBytes, calls: map[uint32]*meteredCall{},
 	}
 }
@@ -66,7 +74,7 @@ type meteredCall struct {
 
 	in, out messagePosition
 	// unread and unsent have the charge of each message, the oldest first. taken is that of the request that the
-	// handler has, or before the first one that of the call.
+	// handler has, and of the call itself until its first request is done.
 	unread, unsent []int64
 	taken          int64
 	// first saves a unary call the allocation of both lists.
@@ -182,11 +190,11 @@ func (m *meteredCall) announce(size, rest int) {
 	m.conn.account.Add(overload.Unread, int64(rest))
 }
 
-// Write implements net.Conn.
-func (c *meteredConn) Write(p []byte) (int, error) {
+// write is called with writer held.
+func (c *meteredConn) write(p []byte) (int, error) {
 	c.mu.Lock()
 	c.writing = true
-	c.out.follow(p, c)
+	c.follow(p)
 	c.mu.Unlock()
 	n, err := c.Conn.Write(p)
 	c.mu.Lock()
@@ -198,16 +206,7 @@ func (c *meteredConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// sawHeader implements frameWatcher.
-func (c *meteredConn) sawHeader(h *frameHeader) {
-	if h.kind() == resetFrame || (h.kind() == headersFrame && h.endsStream()) {
-		if call := c.calls[h.stream()]; call != nil {
-			call.end()
-		}
-	}
-}
-
-// sawData implements frameWatcher. gRPC pads no frame.
+// sawData releases the replies that end in a part of a frame. gRPC pads no frame.
 func (c *meteredConn) sawData(stream uint32, data []byte) {
 	for call := c.calls[stream]; call != nil && len(data) > 0; {
 		var whole bool
@@ -251,8 +250,7 @@ func (m *meteredCall) awaitRequest(ctx context.Context) bool {
 	if len(m.unread) == 0 {
 		return !m.refused
 	}
-	m.release()
-	m.taken, m.received = pop(&m.unread), true
+	m.taken, m.received = m.taken+pop(&m.unread), true
 	return true
 }
 
