@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"time"
 
+	"tidemark"
+	"tidemark/client"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/host"
 )
 
-// Backlog names the nemesis that holds up a node's applying. It needs a memtable that fills in a second or two.
+// Backlog names the nemesis that holds up a node's applying. It needs memtables of 1 MiB.
 const Backlog = "backlog"
 
 // backlogs has a lane of its own, so that members change and processes end during a backlog.
@@ -34,6 +36,7 @@ func slowStore(ctx context.Context, w *World) (Harm, error) {
 	if err != nil {
 		return Harm{}, err
 	}
+	fillMemtables(ctx, w)
 	outcome := "it did not tell its backlog"
 	return Harm{
 		Target: string(victim.ID()), Detail: fmt.Sprintf("an fsync of the store takes %v", d), Outcome: &outcome,
@@ -46,4 +49,17 @@ func slowStore(ctx context.Context, w *World) (Harm, error) {
 			return nil
 		},
 	}, nil
+}
+
+// fillMemtables writes more than two of them hold, which the workloads may take many seconds to do. It deletes the
+// messages again, since backups and snapshots would grow. A failure leaves the filling to the workloads.
+func fillMemtables(ctx context.Context, w *World) {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
+	defer cancel()
+	const timeline = "nemesis/backlog"
+	payload := make([]byte, tidemark.MaxPayloadBytes)
+	for range 10 {
+		_, _ = w.Operator.Append(ctx, client.Draft{Timeline: timeline, Sender: Backlog, Payload: payload})
+	}
+	_, _ = w.Operator.DeleteTimeline(ctx, timeline)
 }

@@ -89,7 +89,8 @@ func writeOnce[T any](s *scenarioCalls, do func(context.Context, *service.Servic
 	return result, err
 }
 
-// readAt gives up when ctx ends.
+// readAt gives up when ctx ends. It does not ask a node that joins anew: that one has only the id of its predecessor,
+// and may show older data.
 func (s *scenarioCalls) readAt(
 	ctx context.Context, at scenario.At, do func(context.Context, *instance, service.Consistency) error,
 ) error {
@@ -101,6 +102,9 @@ func (s *scenarioCalls) readAt(
 		admitted, cancel := context.WithCancel(admitted)
 		defer cancel()
 		defer context.AfterFunc(ctx, cancel)()
+		if p.node.rejoining.Load() {
+			return errDown
+		}
 		return do(admitted, p, consistency)
 	})
 }
