@@ -204,7 +204,7 @@ test-long: build ## before a release: the race detector, all slow tiers, planted
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	$(DEEP) go test -C bench -count=1 -timeout 30m -p 1 ./cmd/suite ./internal/peers
 	$(DEEP) $(MAKE) gates
-	$(MAKE) test-deep model sim sim-disks sim-bugs store-bugs view-bugs device-model device-bugs sdk-bugs jepsen-bugs selftest-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
+	$(MAKE) test-deep model sim sim-disks sim-bugs store-bugs view-bugs read-bugs device-model device-bugs sdk-bugs jepsen-bugs selftest-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
 	$(MAKE) test-react test-hermes test-expo test-native
 
 coverage: ## print the statement coverage of each package by all quick tests together

@@ -16,7 +16,7 @@ TRIALS ?= 20
 PARTY ?= 10m
 ARCHIVING ?= $(if $(filter command%,$(origin DURATION)),$(DURATION),10m)
 
-.PHONY: sim sim-disks sim-bugs store-bugs view-bugs model device-model device-bugs jepsen-smoke jepsen jepsen-scripts jepsen-failover \
+.PHONY: sim sim-disks sim-bugs store-bugs view-bugs read-bugs model device-model device-bugs jepsen-smoke jepsen jepsen-scripts jepsen-failover \
 	jepsen-spikes jepsen-soak jepsen-participants jepsen-hooks jepsen-archive jepsen-everything jepsen-bugs selftest-bugs \
 	selftest-long
 
@@ -45,6 +45,12 @@ view-bugs: ## build nodes that ignore a frontend's reader or sender: the compari
 	for bug in reader-ignored sender-unjudged; do \
 	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./rpc -run TestAFrontendGetsTheView || exit 1; \
 	done
+
+read-bugs: ## build an SDK that confirms reads wrongly: tests with a deposed leader find each bug, and the harness the first
+	for bug in earlier-question witness-twice bare-term error-unconfirmed; do \
+	  TIDEMARK_PLANTED_BUG=$$bug go test -count=1 -v -tags plantedbugs ./client -run TestADeposedLeader || exit 1; \
+	done
+	TIDEMARK_PLANTED_BUG=earlier-question go run -tags plantedbugs ./jepsen/cmd/jepsen bugs
 
 model: ## run MODEL_SEEDS (200) random histories of the whole product in virtual time, against one reference model
 	$(DEEP) $(TEST) -count=1 -timeout 60m ./cmd/tidemark/internal/model -model.seeds $(MODEL_SEEDS)

@@ -200,7 +200,7 @@ func (r *run) connectFree() (err error) {
 		}
 		r.free = append(r.free, &workload.Door{Name: fmt.Sprintf("free-%d", i+1), SDK: sdk})
 	}
-	return nil
+	return r.connectPartial()
 }
 
 // openDoors opens a door to each node that is new, and closes those to nodes that
@@ -273,13 +273,14 @@ func readWholeLog(
 
 // newClient makes a client of nodes on h that ends with the run. The caller holds mu.
 func (r *run) newClient(h *host.Host, endpoints []string, options ...client.Option) (*client.Client, error) {
-	options = append(options,
+	own := []client.Option{
 		client.WithDialOptions(grpc.WithContextDialer(h.Dial), grpc.WithChainUnaryInterceptor(readWholeLog)),
 		// A change feed would otherwise wait at an expired message while its trim waits for the clocks.
 		client.WithWithheld(),
 		// At the end, what was given up is not waited for.
-		client.WithDrainTimeout(time.Second))
-	c, err := h.Credentials().Client(endpoints, options...)
+		client.WithDrainTimeout(time.Second),
+	}
+	c, err := h.Credentials().Client(endpoints, append(own, options...)...)
 	if err == nil {
 		r.clients = append(r.clients, c)
 	}
