@@ -73,6 +73,7 @@ func (r *run) watchServing(stop <-chan struct{}) majority.Verdict {
 // ask appends while a node leads, and reads while it replays a removal. Each node has its own caller, so that one which
 // waits at a former leader does not prolong a pause.
 func (w *servingWatch) ask(stop <-chan struct{}, c *client, node *Node) {
+	servedEarly := false // one finding is enough
 	for sent := 0; sleepUnless(stop, askInterval); sent++ {
 		p := node.running()
 		switch {
@@ -92,15 +93,15 @@ func (w *servingWatch) ask(stop <-chan struct{}, c *client, node *Node) {
 			if err == nil && !slices.ContainsFunc(w.cluster.Nodes, (*Node).isSlow) {
 				sleepUnless(stop, pulseInterval)
 			}
-		case !node.outsider.Load() && p.machine.Applied().Index < node.removed.Load():
-			c.readAmidReplay(node)
+		case !servedEarly && !node.outsider.Load() && p.machine.Applied().Index < node.removed.Load():
+			servedEarly = c.readAmidReplay(node)
 		}
 	}
 }
 
 // readAmidReplay makes a local read, which must fail or wait for the removal. It waits only briefly, because the node
 // may become the leader.
-func (c *client) readAmidReplay(node *Node) {
+func (c *client) readAmidReplay(node *Node) (servedEarly bool) {
 	_ = c.visit(node, func(ctx context.Context, p *instance) error { // any error is a right answer
 		ctx, cancel := context.WithTimeout(ctx, lookInterval)
 		defer cancel()
@@ -112,11 +113,13 @@ func (c *client) readAmidReplay(node *Node) {
 		page.Release()
 		answered := err == nil || errors.Is(err, tidemark.ErrTimelineNotFound)
 		if applied := p.machine.Applied().Index; answered && applied < removed && !p.isDead() {
+			servedEarly = true
 			c.cluster.found(CheckServedEarly, "%s answers at entry %d, before the removal at %d",
 				p.name, applied, removed)
 		}
 		return err
 	})
+	return servedEarly
 }
 
 // look describes the cluster. What has changed since the last look counts as broken for this one.
