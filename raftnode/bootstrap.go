@@ -13,6 +13,7 @@ import (
 	"tidemark/internal/failstop/pause"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
+	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/peer"
 )
 
@@ -111,8 +112,8 @@ func (f *formation) startCluster(r *raft.Raft, members []peer.FirstMember) error
 	}
 	if f.cluster.Restored() == "" {
 		// Another member may already lead, and have sent the first entry or asked for a vote.
-		if err := r.BootstrapCluster(membership.Configuration(members)).Error(); err != nil &&
-			!errors.Is(err, raft.ErrCantBootstrap) {
+		err := proposer.Await(r.BootstrapCluster(membership.Configuration(members)), f.raftDone)
+		if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
 			return err
 		}
 	}
