@@ -116,7 +116,7 @@ func (c *Client) UpdateDialogs(
 		}
 		request.Updates = append(request.Updates, dialogUpdateOf(&updates[i]))
 	}
-	kind := call{name: "UpdateDialogs", write: true, repeatable: true}
+	kind := call{name: "UpdateDialogs", write: true, repeatable: true, request: request}
 	var failed []*tidemark.TimelineError
 	maybe := false
 	position, err := do(ctx, c, kind, func(ctx context.Context, node *endpoint) (tidemark.Position, error) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -17,12 +16,13 @@ import (
 
 // The SDKs for Java, Python and Node have the same rules and numbers. sdk/README.md has the reasons.
 const (
-	// firstWindow is the window after a call's second refusal. Each further refusal of that call halves it.
-	firstWindow = 8
-	// firstLimit is the limit of a new line's window, and leastLimit the lowest one.
-	firstLimit, leastLimit = 128, 4
-	// doubling is the time after a refusal in which the limit doubles. It then grows faster and faster.
-	doubling = 3 * time.Second
+	firstWindow = 32
+	// growth is what a turn adds to the window, besides 2/window. A refusal takes 1 away.
+	growth = 0.125
+	// A call is urgent after mostRefusals, or if it has less time left than pausesNeeded times the pause.
+	mostRefusals, pausesNeeded = 6, 8
+	// alone is the share of an urgent call. No window is as large.
+	alone = 1 << 30
 	// calm is the time after a refusal from which new calls do not join a line in which nobody waits.
 	calm = 10 * time.Second
 	// longestTurn is how long an attempt counts in the window, so that slow calls hold up no others.
@@ -58,28 +58,27 @@ type lineKey struct {
 type line struct {
 	key     lineKey
 	members int
-	// waiting is sorted by ticket. Nobody passes a call that pauses after a refusal.
+	// waiting is sorted by ticket. An urgent call is there also while it pauses, so that nobody passes it.
 	waiting []*place
-	// A round begins with a refusal, at began. sent counts only the attempts of the current round.
-	round, sent int
-	began       time.Time
-	refusal     error
-	// window grows by one with each turn that ends. limit is half of what was too much, and bounds the window.
-	window   int
-	limit    float64
+	// sent is the sum of the members' shares.
+	sent     int64
+	window   float64
 	lastTurn time.Duration
+	refusal  error
+	refused  time.Time
 }
 
 // place is the state of one call in the lines.
 type place struct {
 	ticket   uint64
 	refusals int
+	urgent   bool
 	// line is nil unless the call is a member.
 	line *line
 	// ready is not nil while the call waits for its turn, and is closed when that begins.
 	ready chan struct{}
-	// round is that of the call's turn, which began at since, or 0 without a turn.
-	round   int
+	// share is how much of the window the call's turn takes, which began at since. It is 0 without a turn.
+	share   int64
 	since   time.Time
 	expires *time.Timer
 }
@@ -102,6 +101,8 @@ func (r *retrier) lineKeys(ctx context.Context) (class, conversation lineKey, ok
 	}
 	if named, ok := request.(interface{ GetSender() string }); ok {
 		conversation.sender = named.GetSender()
+	} else if named, ok := request.(interface{ GetUser() string }); ok {
+		conversation.sender = named.GetUser()
 	}
 	ofGateway := r.call.forwarded && token == ""
 	return class, conversation, class.class != overload.Cluster && r.call.node == nil && !ofGateway
@@ -153,7 +154,7 @@ func (r *retrier) enterLine(ctx context.Context) (ready <-chan struct{}, refusal
 	p := r.placeInLine()
 	if p.line == nil {
 		l := cmp.Or(all.byKey[conversation], all.byKey[class])
-		if l == nil || (len(l.waiting) == 0 && time.Since(l.began) > calm) {
+		if l == nil || (len(l.waiting) == 0 && time.Since(l.refused) > calm) {
 			return nil, nil
 		}
 		all.move(p, l)
@@ -174,8 +175,8 @@ func (r *retrier) placeInLine() *place {
 	return r.place
 }
 
-// keepPlace follows a failed attempt. After its first refusal a call only keeps its turn, so that no other call is sent
-// in its place. After each further one it waits in line, and newer calls wait behind it.
+// keepPlace follows a failed attempt. A refused call keeps its turn while it pauses, so that no other call is sent in
+// its place.
 func (r *retrier) keepPlace(ctx context.Context, f *failure) {
 	key, conversation, ok := r.lineKeys(ctx)
 	if !ok || !f.isOverload() {
@@ -192,20 +193,22 @@ func (r *retrier) keepPlace(ctx context.Context, f *failure) {
 	if p.line != nil && p.line.key != key {
 		all.move(p, nil)
 	}
-	if p.refusals++; p.refusals == 1 {
+	r.wait.reset() // the window bounds the retries
+	if p.share > 0 {
+		p.line.window = max(p.line.window-1, 1)
+	}
+	if p.refusals++; p.refusals == 1 && p.line == nil {
 		return
 	}
 	if p.line == nil {
-		all.move(p, cmp.Or(all.byKey[key], &line{key: key, window: firstWindow, limit: firstLimit}))
+		all.move(p, cmp.Or(all.byKey[key], &line{key: key, window: firstWindow}))
 	}
-	l := p.line
-	if p.round == l.round && l.window > firstWindow { // a node that refuses everything says nothing about its limit
-		l.limit = float64(max(l.sent/2, leastLimit))
+	p.line.refusal, p.line.refused = f.err, time.Now()
+	deadline, ok := ctx.Deadline()
+	short := ok && p.refusals > 1 && time.Until(deadline) < pausesNeeded*min(f.retryAfter, maxRetryAfter)
+	if p.urgent = p.urgent || short || p.refusals >= mostRefusals; p.urgent {
+		all.queue(p)
 	}
-	l.window = min(l.window, max(firstWindow>>(p.refusals-2), 1))
-	l.round++
-	l.sent, l.began, l.refusal = 0, time.Now(), f.err
-	all.queue(p)
 }
 
 // dropTurn ends the turn of a call that does not use it.
@@ -229,7 +232,7 @@ func (r *retrier) leaveLine() {
 func (all *lines) move(p *place, to *line) {
 	if l := p.line; l != nil {
 		if p.endTurn() {
-			l.window++
+			l.grow()
 			l.lastTurn = time.Since(p.since)
 		}
 		if at, found := l.find(p); found {
@@ -247,17 +250,22 @@ func (all *lines) move(p *place, to *line) {
 	all.open.Store(int64(len(all.byKey)))
 }
 
-// endTurn reports whether the call had a turn in the current round.
+// endTurn reports whether the call had a turn.
 func (p *place) endTurn() bool {
-	if p.round == 0 {
+	if p.share == 0 {
 		return false
 	}
 	p.expires.Stop()
-	counted := p.round == p.line.round
-	if p.round = 0; counted {
-		p.line.sent--
+	p.line.sent -= p.share
+	p.share = 0
+	return true
+}
+
+// grow widens a window that is too small for the calls.
+func (l *line) grow() {
+	if len(l.waiting) > 0 {
+		l.window += growth + 2/l.window
 	}
-	return counted
 }
 
 func (l *line) find(p *place) (at int, found bool) {
@@ -276,19 +284,19 @@ func (all *lines) queue(p *place) {
 // serve gives turns to the oldest calls.
 func (all *lines) serve(l *line) {
 	now := time.Now()
-	age := float64(now.Sub(l.began)) / float64(doubling)
-	window := min(float64(l.window), l.limit*math.Exp2(age*age))
-	for len(l.waiting) > 0 && l.waiting[0].ready != nil && float64(l.sent+1) <= window {
+	for len(l.waiting) > 0 && l.waiting[0].ready != nil && float64(l.sent+1) <= l.window {
 		p := l.waiting[0]
 		l.waiting = l.waiting[1:]
-		l.sent++
 		close(p.ready)
-		p.ready, p.round, p.since = nil, l.round, now
+		if p.ready, p.share, p.since = nil, 1, now; p.urgent {
+			p.share = alone
+		}
+		l.sent += p.share
 		p.expires = time.AfterFunc(longestTurn, func() {
 			all.mu.Lock()
 			defer all.mu.Unlock()
 			if p.since.Equal(now) && p.endTurn() {
-				l.window++
+				l.grow()
 				all.serve(l)
 			}
 		})

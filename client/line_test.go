@@ -29,7 +29,7 @@ func overloaded(metadata ...string) error {
 	return reasoned(codes.ResourceExhausted, "OVERLOADED", delay, metadata...)
 }
 
-// dialModel returns a client whose calls of UpdateTimeline and GetTimeline reach serve in place of a node.
+// dialModel returns a client whose calls of three methods reach serve in place of a node, with their timeline or user.
 func dialModel(t *testing.T, serve func(ctx context.Context, timeline string) error) *client.Client {
 	model := func(
 		ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
@@ -40,6 +40,8 @@ func dialModel(t *testing.T, serve func(ctx context.Context, timeline string) er
 			return serve(ctx, request.GetTimeline())
 		case *pb.GetTimelineRequest:
 			return serve(ctx, request.GetTimeline())
+		case *pb.UpdateDialogsRequest:
+			return serve(ctx, request.GetUser())
 		}
 		return invoke(ctx, method, request, reply, conn, options...)
 	}
@@ -59,15 +61,19 @@ type modelNode struct {
 	places int64
 	work   time.Duration
 	// full refuses further calls at once.
-	full  bool
-	scope []string
+	full bool
+	// foreign is the part of all attempts that the load of others has refused.
+	foreign float64
+	// spread is the width of the range around work that the times of calls have.
+	spread time.Duration
+	scope  []string
 }
 
 func (m modelNode) server() func(context.Context, string) error {
 	pool := overload.NewPool(m.places, overload.Caps{})
 	return func(ctx context.Context, _ string) error {
 		time.Sleep(time.Millisecond)
-		if m.full && pool.Used() >= m.places {
+		if (m.full && pool.Used() >= m.places) || rand.Float64() < m.foreign {
 			return overloaded(m.scope...)
 		}
 		switch err := pool.Take(ctx, overload.Client{}, 1); {
@@ -77,7 +83,7 @@ func (m modelNode) server() func(context.Context, string) error {
 			return status.FromContextError(err).Err()
 		}
 		defer pool.Release(overload.Client{}, 1)
-		pause.For(ctx, m.work)
+		pause.For(ctx, m.work-m.spread/2+rand.N(m.spread+1))
 		return status.FromContextError(ctx.Err()).Err()
 	}
 }
@@ -120,7 +126,8 @@ func TestAnOverloadedClientServesItsCallsInOrder(t *testing.T) {
 	}{
 		"many small calls":    {modelNode{places: 16, work: 50 * ms}, 1024, 0.85},
 		"a few large calls":   {modelNode{places: 1, work: 100 * ms}, 32, 0.85},
-		"no queue":            {modelNode{places: 20, work: 100 * ms, full: true}, 256, 0.5},
+		"no queue":            {modelNode{places: 20, work: 100 * ms, full: true}, 256, 0.75},
+		"room for two":        {modelNode{places: 2, work: 50 * ms, full: true}, 64, 0.55},
 		"a busy conversation": {modelNode{places: 4, work: 50 * ms, scope: ofConversation}, 256, 0.85},
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
@@ -140,6 +147,38 @@ func TestAnOverloadedClientServesItsCallsInOrder(t *testing.T) {
 	}
 }
 
+func TestClientsShareAnOverloadedNode(t *testing.T) { bubble.Run(t, testClientsShareANode) }
+func testClientsShareANode(t *testing.T) {
+	node := modelNode{places: 20, work: 100 * time.Millisecond, spread: 20 * time.Millisecond, full: true}
+	serve, began := node.server(), time.Now()
+	var clients sync.WaitGroup
+	var served atomic.Int64
+	for range 8 {
+		cl := dialModel(t, serve)
+		clients.Go(func() {
+			took, failed := load(48, 12*time.Second, func() error { return update(t.Context(), cl, "a") })
+			if served.Add(int64(len(took))); len(failed) > 0 {
+				t.Errorf("%d calls have failed, the first with %v", len(failed), failed[0])
+			}
+		})
+	}
+	clients.Wait()
+	if used := node.used(int(served.Load()), began); used < 0.85 {
+		t.Errorf("the clients reach %.2f of the node's rate", used)
+	}
+}
+
+// The pauses of the refused calls alone leave 0.75 of the rate.
+func TestRareRefusalsCostOnlyTheirPauses(t *testing.T) { bubble.Run(t, testRareRefusals) }
+func testRareRefusals(t *testing.T) {
+	node := modelNode{places: 64, work: 50 * time.Millisecond, foreign: 0.1}
+	cl, began := dialModel(t, node.server()), time.Now()
+	took, failed := load(64, 8*time.Second, func() error { return update(t.Context(), cl, "a") })
+	if used := node.used(len(took), began); used < 0.55 || len(failed) > 0 {
+		t.Errorf("the client reaches %.2f of the node's rate, and %d calls have failed", used, len(failed))
+	}
+}
+
 func TestALineLongerThanTheDeadlinesStillServes(t *testing.T) { bubble.Run(t, testALongLineServes) }
 func testALongLineServes(t *testing.T) {
 	node := modelNode{places: 2, work: 50 * time.Millisecond}
@@ -156,8 +195,13 @@ func testALongLineServes(t *testing.T) {
 	}
 }
 
-func TestACallThatFitsOnlyAloneIsServed(t *testing.T) { bubble.Run(t, testACallThatFitsOnlyAlone) }
-func testACallThatFitsOnlyAlone(t *testing.T) {
+func TestACallThatFitsOnlyAloneIsServed(t *testing.T) {
+	for _, timeout := range []time.Duration{10 * time.Second, 600 * time.Millisecond} {
+		bubble.Subtest(t, timeout.String(), func(t *testing.T) { testACallThatFitsOnlyAlone(t, timeout) })
+	}
+}
+
+func testACallThatFitsOnlyAlone(t *testing.T, timeout time.Duration) {
 	var small atomic.Int32
 	cl := dialModel(t, func(_ context.Context, timeline string) error {
 		if timeline == "small" {
@@ -173,7 +217,9 @@ func testACallThatFitsOnlyAlone(t *testing.T) {
 	defer others.Wait()
 	others.Go(func() { load(4, 11*time.Second, func() error { return update(t.Context(), cl, "small") }) })
 	time.Sleep(time.Second + time.Millisecond)
-	if err := update(t.Context(), cl, "large"); err != nil {
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	defer cancel()
+	if err := update(ctx, cl, "large"); err != nil {
 		t.Error(err)
 	}
 }
@@ -184,7 +230,7 @@ func dialRefused(ctx context.Context, t *testing.T, scope ...string) (cl *client
 	attempts = new(atomic.Int32)
 	cl = dialModel(t, func(ctx context.Context, timeline string) error {
 		switch timeline {
-		case "busy":
+		case "busy", "user:busy":
 			attempts.Add(1)
 			return overloaded(scope...)
 		case "slow":
@@ -226,6 +272,19 @@ func TestARefusalHoldsUpOnlyTheCallsThatItConcerns(t *testing.T) {
 				t.Errorf("50 calls have made %d attempts", n)
 			}
 		})
+	}
+}
+
+func TestARefusedUserHoldsUpNoOther(t *testing.T) { bubble.Run(t, testARefusedUser) }
+func testARefusedUser(t *testing.T) {
+	cl, _ := dialRefused(t.Context(), t, ofConversation...)
+	change := tidemark.DialogUpdate{Timeline: "a", Pinned: new(true)}
+	go func() { _, _ = cl.UpdateDialogs(t.Context(), "user:busy", change) }()
+	time.Sleep(3 * time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	if _, err := cl.UpdateDialogs(ctx, "user:calm", change); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -4,10 +4,12 @@ import { OverloadedError } from "./errors.js";
 import type { Failure } from "./failure.js";
 import { type Signals, within } from "./nodes.js";
 
-const firstWindow = 8;
-const firstLimit = 128;
-const leastLimit = 4;
-const doublingMs = 3000;
+const firstWindow = 32;
+const growth = 0.125;
+const mostRefusals = 6;
+const pausesNeeded = 8;
+/** The share of an urgent call. No window is as large. */
+const alone = 2 ** 30;
 const calmMs = 10_000;
 const longestTurnMs = 1000;
 const turnsNeeded = 3;
@@ -15,14 +17,12 @@ const turnsNeeded = 3;
 /** Sends its calls oldest first, and at most a window of them at a time. It exists while it has members. */
 export class Line {
   members = 0;
-  /** Sorted by ticket. Nobody passes a call that pauses after a refusal. */
+  /** Sorted by ticket. An urgent call is here also while it pauses, so that nobody passes it. */
   readonly waiting: Place[] = [];
-  /** A round begins with a refusal. `sent` counts only the attempts of the current round. */
-  round = 0;
+  /** The sum of the members' shares. */
   sent = 0;
-  began = 0;
+  refused = 0;
   window = firstWindow;
-  limit = firstLimit;
   lastTurnMs = 0;
 
   constructor(
@@ -30,9 +30,12 @@ export class Line {
     public refusal: Failure,
   ) {}
 
+  grow(): void {
+    if (this.waiting.length > 0) this.window += growth + 2 / this.window;
+  }
+
   serve(): void {
-    const window = Math.min(this.window, this.limit * 2 ** (((performance.now() - this.began) / doublingMs) ** 2));
-    while (this.waiting[0]?.wake && this.sent + 1 <= window) this.waiting.shift()!.beginTurn(this);
+    while (this.waiting[0]?.wake && this.sent + 1 <= this.window) this.waiting.shift()!.beginTurn(this);
   }
 }
 
@@ -46,9 +49,10 @@ export class Place {
   refusal?: Failure;
   private readonly ticket = tickets++;
   private refusals = 0;
+  private urgent = false;
   private line?: Line;
   private queued = false;
-  private turn?: { round: number; since: number; expires: NodeJS.Timeout };
+  private turn?: { share: number; since: number; expires: NodeJS.Timeout };
 
   constructor(
     private readonly lines: Map<string, Line>,
@@ -60,7 +64,7 @@ export class Place {
     let line = this.line;
     if (!line) {
       line = this.lines.get(this.keyOf("conversation")) ?? this.lines.get(this.keyOf("class"));
-      if (!line || (line.waiting.length === 0 && performance.now() - line.began > calmMs)) return true;
+      if (!line || (line.waiting.length === 0 && performance.now() - line.refused > calmMs)) return true;
       this.join(line);
     }
     const turn = new Promise<boolean>((resolve) => (this.wake = resolve));
@@ -73,28 +77,26 @@ export class Place {
     return false;
   }
 
-  /** Follows a failed attempt. From the second refusal on, newer calls wait behind this one. */
-  failed(failure: Failure): void {
+  /** Follows a failed attempt. A refused call keeps its turn while it pauses. */
+  failed(failure: Failure, deadline: number): void {
     if (!(failure.error instanceof OverloadedError)) return this.leave();
     const key = this.keyOf(failure.error.metadata["scope"] === "conversation" ? "conversation" : "class");
     if (this.line?.key !== key) this.leave();
-    if (++this.refusals === 1) return;
+    if (++this.refusals === 1 && !this.line) return;
     const line = this.line ?? this.join(this.lines.get(key) ?? new Line(key, failure));
-    // A node that refuses everything says nothing about its limit.
-    if (this.turn?.round === line.round && line.window > firstWindow) line.limit = Math.max(line.sent >> 1, leastLimit);
-    line.window = Math.min(line.window, Math.max(firstWindow / 2 ** (this.refusals - 2), 1));
-    line.round++;
-    line.sent = 0;
-    line.began = performance.now();
+    if (this.turn) line.window = Math.max(line.window - 1, 1);
+    line.refused = performance.now();
     line.refusal = failure;
-    this.queue(line);
+    const short = this.refusals > 1 && deadline - line.refused < pausesNeeded * failure.error.retryAfterMs;
+    this.urgent ||= short || this.refusals >= mostRefusals;
+    if (this.urgent) this.queue(line);
   }
 
   leave(): void {
     const { line, turn } = this;
     if (!line) return;
     if (this.endTurn()) {
-      line.window++;
+      line.grow();
       line.lastTurnMs = performance.now() - turn!.since;
     }
     if (this.queued) line.waiting.splice(line.waiting.indexOf(this), 1);
@@ -106,23 +108,24 @@ export class Place {
 
   beginTurn(line: Line): void {
     const expire = () => {
-      if (this.endTurn()) line.window++;
+      if (this.endTurn()) line.grow();
       line.serve();
     };
-    line.sent++;
-    this.turn = { round: line.round, since: performance.now(), expires: setTimeout(expire, longestTurnMs) };
+    const share = this.urgent ? alone : 1;
+    line.sent += share;
+    this.turn = { share, since: performance.now(), expires: setTimeout(expire, longestTurnMs) };
     this.wake?.(true);
     this.wake = undefined;
     this.queued = false;
   }
 
-  /** Reports whether the call had a turn in the current round. */
+  /** Reports whether the call had a turn. */
   private endTurn(): boolean {
     const { line, turn } = this;
     clearTimeout(turn?.expires);
     this.turn = undefined;
-    if (!line || turn?.round !== line.round) return false;
-    line.sent--;
+    if (!line || !turn) return false;
+    line.sent -= turn.share;
     return true;
   }
 

@@ -31,6 +31,7 @@ export interface Traits {
   revokePrincipal?: string;
   timeline?: string;
   sender?: string;
+  user?: string;
 }
 
 export function writes(method: Method, request: Traits): boolean {

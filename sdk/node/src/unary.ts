@@ -1,6 +1,6 @@
 // Unary calls and their retries.
 
-import { HistoryChangedError } from "./errors.js";
+import { HistoryChangedError, OverloadedError } from "./errors.js";
 import { Failure, invalid, timedOut, unknownOutcome } from "./failure.js";
 import { clientTimeOf } from "./ids.js";
 import { withJson } from "./json.js";
@@ -44,7 +44,8 @@ function encode<M extends Method>(method: M, partial: Request<M>, consistency: p
 
 function placeOf(nodes: Nodes, method: Method, request: Traits, token: string | undefined): Place {
   return new Place(nodes.lines, (scope) => {
-    const { timeline, sender } = (method === "appendBatch" && appendsOf(method, request)[0]) || request;
+    const first: Traits = (method === "appendBatch" && appendsOf(method, request)[0]) || request;
+    const { timeline, sender = first.user } = first;
     return JSON.stringify(scope === "class" ? [token, classOf(method, request)] : [token, method, timeline, sender]);
   });
 }
@@ -65,7 +66,7 @@ export async function call<M extends Method>(
   const unknown = (cause: unknown) => unknownOutcome(method, request.message ?? request, cause);
   const signals = [settings.signal, nodes.closed];
   const deadline = performance.now() + settings.timeoutMs;
-  const backoff = new Backoff();
+  let backoff = new Backoff();
   let maybeApplied = false;
   let timeouts = 0;
   let last: Failure | undefined;
@@ -104,7 +105,8 @@ export async function call<M extends Method>(
         nodes.blame(node, failure);
         if (maybeApplied && !repeatable) break;
         if (failure.silent) timeouts++;
-        place.failed(failure);
+        place.failed(failure, deadline);
+        if (failure.error instanceof OverloadedError) backoff = new Backoff(); // the window bounds the retries
         await nodes.moved(signals, deadline - performance.now());
         await backoff.pause(failure, signals, deadline - performance.now());
       } finally {

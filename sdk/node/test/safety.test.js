@@ -99,6 +99,20 @@ test("newer calls wait behind one that is refused, if the refusal concerns them"
   }
 });
 
+test("rare refusals and those of other users hold up no call", async (t) => {
+  for (const [refusals, scope] of [[2, ""], [6, "conversation"]]) {
+    let onRetry;
+    let left = refusals;
+    const refused = new Promise((resolve) => (onRetry = () => --left === 0 && resolve()));
+    const handlers = Array(refusals - 1).fill(refuse("OVERLOADED", { scope }));
+    handlers.push(refuse("OVERLOADED", { retryMs: 1000, scope }), answer(pb.UpdateBlocksResponse, {}));
+    const { client, calls } = await start(t, handlers, { onRetry });
+    const update = (user) => client.call("updateBlocks", { user }, { timeoutMs: 60_000 });
+    await Promise.all([update("busy"), refused.then(() => update("calm"))]);
+    assert.deepEqual(calls.slice(refusals).map(({ request }) => request.user), ["calm", "busy"]);
+  }
+});
+
 test("calls in line end by their signal and by close", async (t) => {
   const abort = new AbortController();
   const first = await overloaded(t, {}, abort.signal);

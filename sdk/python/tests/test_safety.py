@@ -95,7 +95,7 @@ def test_a_dry_run_is_never_unknown(fake, client):
 
 
 def overload(fake, refusals, **options):
-    """Refuses the first call often enough that it goes alone. The event is set at the last refusal."""
+    """Refuses the first call, which goes alone after 6 refusals. The event is set at the last refusal."""
     last = threading.Event()
 
     def refuse_for_long(_, context):
@@ -108,7 +108,7 @@ def overload(fake, refusals, **options):
 
 @pytest.mark.parametrize("scope", ["", "conversation"])
 def test_newer_calls_wait_behind_one_that_is_refused(fake, client, scope):
-    refused = overload(fake, 6, scope=scope)
+    refused = overload(fake, 7, scope=scope)
     with ThreadPoolExecutor() as pool:
         oldest = pool.submit(client.get, "a", 1)
         assert refused.wait(LONG)
@@ -118,12 +118,27 @@ def test_newer_calls_wait_behind_one_that_is_refused(fake, client, scope):
         other = pb.GetRequest(timeline="b") if scope else pb.SyncRequest()
         client.call(other, pb.GetResponse if scope else pb.SyncResponse)
         assert oldest.exception() is newer.exception() is None
-    assert [getattr(request, "seq_id", 0) for request in fake.requests[6:]] == [0, 1, 2]
+    assert [getattr(request, "seq_id", 0) for request in fake.requests[7:]] == [0, 1, 2]
+
+
+@pytest.mark.parametrize(("refusals", "scope"), [(2, ""), (6, "conversation")])
+def test_rare_refusals_and_those_of_other_users_hold_up_no_call(fake, client, refusals, scope):
+    def update(user):
+        return client.call(pb.UpdateBlocksRequest(user=user), pb.UpdateBlocksResponse, timeout=60)
+
+    refused = overload(fake, refusals, scope=scope)
+    with ThreadPoolExecutor() as pool:
+        busy = pool.submit(update, "busy")
+        assert refused.wait(LONG)
+        client.get("a", 1)  # the refusal has arrived when a later call has its answer
+        update("calm")
+        busy.result()
+    assert [request.user for request in fake.requests[refusals + 1 :]] == ["calm", "busy"]
 
 
 def test_calls_in_line_end_by_cancellation_and_by_close(fake):
     async def run():
-        refused = overload(fake, 6)
+        refused = overload(fake, 7)
         async with tidemark.AsyncClient(fake.endpoints, timeout=LONG) as client:
             oldest = asyncio.create_task(client.get("a", 1))
             await asyncio.to_thread(refused.wait, LONG)
@@ -132,11 +147,14 @@ def test_calls_in_line_end_by_cancellation_and_by_close(fake):
                 await client.get("a", 3, timeout=0.05)
             oldest.cancel()
             await newer
-            assert [request.seq_id for request in fake.requests[6:]] == [2]
-            fake.script(refuse("OVERLOADED"))
-            calls = [asyncio.create_task(client.get("a", 4)) for _ in range(20)]
+            assert [request.seq_id for request in fake.requests[7:]] == [2]
+            fake.methods.clear()
+            refused = overload(fake, 7)
+            calls = [asyncio.create_task(client.get("a", 4))]
+            await asyncio.to_thread(refused.wait, LONG)
+            calls += [asyncio.create_task(client.get("a", 5)) for _ in range(20)]
             with pytest.raises(tidemark.OverloadedError):
-                await client.get("a", 5, timeout=0.5)
+                await client.get("a", 6, timeout=0.05)
         assert {type(error) for error in await asyncio.gather(*calls, return_exceptions=True)} == {tidemark.ClosedError}
 
     asyncio.run(run())

@@ -10,10 +10,12 @@ from typing import NamedTuple
 from . import errors
 from ._failure import Failure
 
-_FIRST_WINDOW = 8
-_FIRST_LIMIT = 128
-_LEAST_LIMIT = 4
-_DOUBLING = 3.0
+_FIRST_WINDOW = 32
+_GROWTH = 0.125
+_MOST_REFUSALS = 6
+_PAUSES_NEEDED = 8
+# The share of an urgent call. No window is as large.
+_ALONE = 1 << 30
 _CALM = 10.0
 _LONGEST_TURN = 1.0
 _TURNS_NEEDED = 3
@@ -35,20 +37,20 @@ class Line:
     key: object
     refusal: Failure
     members: int = 0
-    # Sorted by ticket. Nobody passes a call that pauses after a refusal.
+    # Sorted by ticket. An urgent call is here also while it pauses, so that nobody passes it.
     waiting: list["Place"] = field(default_factory=list)
-    # A round begins with a refusal. `sent` counts only the attempts of the current round.
-    round: int = 0
+    # The sum of the members' shares.
     sent: int = 0
-    began: float = 0
-    window: int = _FIRST_WINDOW
-    limit: int = _FIRST_LIMIT
+    refused: float = 0
+    window: float = _FIRST_WINDOW
     last_turn: float = 0
 
+    def grow(self) -> None:
+        if self.waiting:
+            self.window += _GROWTH + 2 / self.window
+
     def serve(self) -> None:
-        age = min(time.monotonic() - self.began, 2 * _CALM) / _DOUBLING  # more would overflow
-        window = min(self.window, self.limit * 2 ** (age * age))
-        while self.waiting and self.waiting[0].ready and self.sent + 1 <= window:
+        while self.waiting and self.waiting[0].ready and self.sent + 1 <= self.window:
             self.waiting.pop(0).begin_turn(self)
 
     def close(self) -> None:
@@ -68,10 +70,11 @@ class Place:
         self._lines = lines
         self._ticket = next(_tickets)
         self._refusals = 0
+        self._urgent = False
         self._line: Line | None = None
         self._queued = False
-        # The round of the call's turn, or 0 without a turn.
-        self._round = 0
+        # How much of the window the call's turn takes, or 0 without a turn.
+        self._share = 0
         self._since = 0.0
         self._expires: asyncio.TimerHandle | None = None
 
@@ -79,7 +82,7 @@ class Place:
         """Reports whether the next attempt may begin. Otherwise the call must end."""
         if (line := self._line) is None:
             line = self._lines.get(keys.of_conversation) or self._lines.get(keys.of_class)
-            if line is None or (not line.waiting and time.monotonic() - line.began > _CALM):
+            if line is None or (not line.waiting and time.monotonic() - line.refused > _CALM):
                 return True
             self._join(line)
         self.ready = turn = asyncio.get_running_loop().create_future()
@@ -93,8 +96,8 @@ class Place:
         self._end_turn(line)
         return False
 
-    def failed(self, keys: Keys, failure: Failure) -> None:
-        """Follows a failed attempt. From the second refusal on, newer calls wait behind this one."""
+    def failed(self, keys: Keys, failure: Failure, deadline: float) -> None:
+        """Follows a failed attempt. A refused call keeps its turn while it pauses."""
         if not isinstance(failure.error, errors.OverloadedError):
             self.leave()
             return
@@ -102,22 +105,22 @@ class Place:
         if self._line and self._line.key != key:
             self.leave()
         self._refusals += 1
-        if self._refusals == 1:
+        if self._refusals == 1 and not self._line:
             return
         line = self._line or self._join(self._lines.get(key) or Line(key, failure))
-        # A node that refuses everything says nothing about its limit.
-        if self._round == line.round and line.window > _FIRST_WINDOW:
-            line.limit = max(line.sent // 2, _LEAST_LIMIT)
-        line.window = min(line.window, max(_FIRST_WINDOW >> (self._refusals - 2), 1))
-        line.round += 1
-        line.sent, line.began, line.refusal = 0, time.monotonic(), failure
-        self._queue(line)
+        if self._share:
+            line.window = max(line.window - 1, 1)
+        line.refused, line.refusal = time.monotonic(), failure
+        short = self._refusals > 1 and deadline - line.refused < _PAUSES_NEEDED * failure.error.retry_after
+        self._urgent |= short or self._refusals >= _MOST_REFUSALS
+        if self._urgent:
+            self._queue(line)
 
     def leave(self) -> None:
         if (line := self._line) is None:
             return
         if self._end_turn(line):
-            line.window += 1
+            line.grow()
             line.last_turn = time.monotonic() - self._since
         if self._queued:
             line.waiting.remove(self)
@@ -128,25 +131,25 @@ class Place:
         line.serve()
 
     def begin_turn(self, line: Line) -> None:
-        line.sent += 1
-        self._round, self._since = line.round, time.monotonic()
+        self._share, self._since = _ALONE if self._urgent else 1, time.monotonic()
+        line.sent += self._share
         self._expires = asyncio.get_running_loop().call_later(_LONGEST_TURN, self._expire, line)
         if self.ready:
             self.ready.set_result(None)
         self.ready, self._queued = None, False
 
     def _expire(self, line: Line) -> None:
-        line.window += self._end_turn(line)
+        self._end_turn(line)
+        line.grow()
         line.serve()
 
     def _end_turn(self, line: Line) -> bool:
-        """Reports whether the call had a turn in the current round."""
+        """Reports whether the call had a turn."""
         if self._expires:
             self._expires.cancel()
-        counted = self._round == line.round
-        line.sent -= counted
-        self._round = 0
-        return counted
+        share, self._share = self._share, 0
+        line.sent -= share
+        return share > 0
 
     def _join(self, line: Line) -> Line:
         line.members += 1

@@ -90,12 +90,14 @@ class Call:
         first = self._request
         if isinstance(first, pb.AppendBatchRequest) and first.items:
             first = first.items[0]
-        conversation = self._method.name, getattr(first, "timeline", ""), getattr(first, "sender", "")
+        conversation = self._method.name, *(getattr(first, name, "") for name in ("timeline", "sender", "user"))
         return Keys((self._caller, class_of(self._request)), (self._caller, conversation))
 
     async def _pause(self, backoff: Backoff, failure: Failure, deadline: float) -> None:
         """Waits until the next attempt may begin, or the call must end."""
-        self._place.failed(self._keys(), failure)
+        self._place.failed(self._keys(), failure, deadline)
+        if isinstance(failure.error, errors.OverloadedError):
+            backoff.failures = 0  # the window bounds the retries
         await self._nodes.moved(deadline - time.monotonic())
         if (left := deadline - time.monotonic()) > 0 and not self._nodes.closed:
             await asyncio.sleep(min(backoff.next(failure), left))

@@ -1,6 +1,7 @@
 package tidemark.client;
 
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,12 @@ import java.util.function.Supplier;
  * lines and places. A healthy client has no line, and takes no lock.
  */
 final class Lines {
-  private static final int FIRST_WINDOW = 8;
-  private static final int FIRST_LIMIT = 128;
-  private static final int LEAST_LIMIT = 4;
-  private static final double DOUBLING_NANOS = 3e9;
+  private static final int FIRST_WINDOW = 32;
+  private static final double GROWTH = 0.125;
+  private static final int MOST_REFUSALS = 6;
+  private static final int PAUSES_NEEDED = 8;
+  /** The share of an urgent call. No window is as large. */
+  private static final int ALONE = 1 << 30;
   private static final double CALM_NANOS = 10e9;
   private static final long LONGEST_TURN_SECONDS = 1;
   private static final int TURNS_NEEDED = 3;
@@ -42,26 +45,28 @@ final class Lines {
   /** Sends its calls oldest first, and at most a window of them at a time. It exists while it has members. */
   private static final class Line {
     final List<String> key;
-    /** Nobody passes a call that pauses after a refusal. */
+    /** An urgent call is here also while it pauses, so that nobody passes it. */
     final TreeSet<Place> waiting = new TreeSet<>(Comparator.comparingLong(place -> place.ticket));
     int members;
-    /** A round begins with a refusal. {@code sent} counts only the attempts of the current round. */
-    int round;
-    int sent;
-    long began;
+    /** The sum of the members' shares. */
+    long sent;
+    long refused;
     TidemarkException refusal;
-    long window = FIRST_WINDOW;
-    int limit = FIRST_LIMIT;
+    double window = FIRST_WINDOW;
     long lastTurn;
 
     Line(List<String> key) {
       this.key = key;
     }
 
+    void grow() {
+      if (!waiting.isEmpty()) {
+        window += GROWTH + 2 / window;
+      }
+    }
+
     void serve() {
-      double age = (System.nanoTime() - began) / DOUBLING_NANOS;
-      double most = Math.min(window, limit * Math.pow(2, age * age));
-      while (!waiting.isEmpty() && waiting.first().ready != null && sent + 1 <= most) {
+      while (!waiting.isEmpty() && waiting.first().ready != null && sent + 1 <= window) {
         waiting.pollFirst().beginTurn();
       }
     }
@@ -75,11 +80,12 @@ final class Lines {
     private final long ticket = tickets.incrementAndGet();
     private final Supplier<Keys> keys;
     private int refusals;
+    private boolean urgent;
     private Line line;
     /** It is set while the call waits for its turn. */
     private CountDownLatch ready;
-    /** The round of the call's turn, or 0 without a turn. */
-    private int round;
+    /** How much of the window the call's turn takes, or 0 without a turn. */
+    private int share;
     private long since;
     private CompletableFuture<Void> expired;
 
@@ -115,7 +121,7 @@ final class Lines {
       synchronized (Lines.this) {
         if (line == null) {
           Line found = byKey.getOrDefault(named.ofConversation(), byKey.get(named.ofClass()));
-          if (found == null || (found.waiting.isEmpty() && System.nanoTime() - found.began > CALM_NANOS)) {
+          if (found == null || (found.waiting.isEmpty() && System.nanoTime() - found.refused > CALM_NANOS)) {
             return null;
           }
           join(found);
@@ -129,8 +135,8 @@ final class Lines {
       }
     }
 
-    /** Follows a failed attempt. From the second refusal on, newer calls wait behind this one. */
-    void failed(TidemarkException failure) {
+    /** Follows a failed attempt. A refused call keeps its turn while it pauses. */
+    void failed(TidemarkException failure, long deadline) {
       if (failure.reason() != Reason.OVERLOADED) {
         leave();
         return;
@@ -140,23 +146,23 @@ final class Lines {
       if (line != null && !line.key.equals(key)) {
         leave();
       }
-      if (++refusals == 1) {
+      if (++refusals == 1 && line == null) {
         return;
       }
       synchronized (Lines.this) {
         if (line == null) {
           join(byKey.computeIfAbsent(key, Line::new));
         }
-        // A node that refuses everything says nothing about its limit.
-        if (round == line.round && line.window > FIRST_WINDOW) {
-          line.limit = Math.max(line.sent / 2, LEAST_LIMIT);
+        if (share > 0) {
+          line.window = Math.max(line.window - 1, 1);
         }
-        line.window = Math.min(line.window, Math.max((long) Math.scalb(FIRST_WINDOW, 2 - refusals), 1));
-        line.round++;
-        line.sent = 0;
-        line.began = System.nanoTime();
+        line.refused = System.nanoTime();
         line.refusal = failure;
-        queue();
+        Duration part = Duration.ofNanos((deadline - line.refused) / PAUSES_NEEDED);
+        urgent |= refusals >= MOST_REFUSALS || (refusals > 1 && part.compareTo(failure.retryAfter()) < 0);
+        if (urgent) {
+          queue();
+        }
       }
     }
 
@@ -166,7 +172,7 @@ final class Lines {
       }
       synchronized (Lines.this) {
         if (endTurn()) {
-          line.window++;
+          line.grow();
           line.lastTurn = System.nanoTime() - since;
         }
         line.waiting.remove(this);
@@ -197,8 +203,8 @@ final class Lines {
     }
 
     private void beginTurn() {
-      line.sent++;
-      round = line.round;
+      share = urgent ? ALONE : 1;
+      line.sent += share;
       since = System.nanoTime();
       var timer = new CompletableFuture<Void>();
       expired = timer;
@@ -211,24 +217,21 @@ final class Lines {
     private void expire(CompletableFuture<Void> timer) {
       synchronized (Lines.this) {
         if (timer == expired && endTurn()) {
-          line.window++;
+          line.grow();
           line.serve();
         }
       }
     }
 
-    /** Reports whether the call had a turn in the current round. */
+    /** Reports whether the call had a turn. */
     private boolean endTurn() {
-      if (round == 0) {
+      if (share == 0) {
         return false;
       }
-      boolean counted = round == line.round;
-      round = 0;
       expired.cancel(false);
-      if (counted) {
-        line.sent--;
-      }
-      return counted;
+      line.sent -= share;
+      share = 0;
+      return true;
     }
   }
 }

@@ -131,7 +131,10 @@ final class UnaryCall<Q extends Message, R extends Message> {
         if (maybe && effect == Effect.ONCE) {
           throw end(failure);
         }
-        place.failed(failure);
+        place.failed(failure, deadline);
+        if (failure.reason() == Reason.OVERLOADED) {
+          backoff.reset(); // the window bounds the retries
+        }
         sleep(backoff.next(failure), deadline);
       }
     }
@@ -163,7 +166,8 @@ final class UnaryCall<Q extends Message, R extends Message> {
     }
     Message first = request instanceof AppendBatchRequest b && b.getItemsCount() > 0 ? b.getItems(0) : request;
     String token = scope.token() == null ? "" : scope.token();
-    return new Lines.Keys(List.of(token, kind), List.of(token, name, text(first, "timeline"), text(first, "sender")));
+    String sender = text(first, "sender") + text(first, "user");
+    return new Lines.Keys(List.of(token, kind), List.of(token, name, text(first, "timeline"), sender));
   }
 
   private static String text(Message message, String name) {

@@ -32,6 +32,7 @@ import tidemark.api.Timeline;
 import tidemark.api.TimelineServiceGrpc;
 import tidemark.api.TrimRequest;
 import tidemark.api.TrimResponse;
+import tidemark.api.UpdateDialogsRequest;
 import tidemark.client.FakeCluster.Call;
 
 class SafetyTest {
@@ -129,7 +130,7 @@ class SafetyTest {
     for (Map<String, String> scope : List.of(Map.<String, String>of(), Map.of("scope", "conversation"))) {
       TidemarkClient client = cluster.client();
       final var oldest = async(() -> client.trim(trimOf("a", 1)));
-      for (int refusals = 0; refusals < 5; refusals++) {
+      for (int refusals = 0; refusals < 6; refusals++) {
         cluster.accept().fail(Reason.OVERLOADED, 0, scope);
       }
       Call alone = cluster.accept();
@@ -148,6 +149,25 @@ class SafetyTest {
     }
   }
 
+  @Test
+  void rareRefusalsAndThoseOfOtherUsersHoldUpNoCall() throws InterruptedException {
+    for (int refusals : List.of(2, 6)) {
+      TidemarkClient client = cluster.client().withTimeout(Duration.ofMinutes(1));
+      Map<String, String> scope = refusals == 2 ? Map.of() : Map.of("scope", "conversation");
+      async(() -> client.updateDialogs(UpdateDialogsRequest.newBuilder().setUser("busy").build()));
+      for (int i = 1; i <= refusals; i++) {
+        cluster.accept().fail(Reason.OVERLOADED, i == refusals ? 2000 : 0, scope);
+      }
+      // The refusal has arrived when a later call has its answer.
+      var read = async(() -> client.get(GetRequest.getDefaultInstance()));
+      cluster.accept().fail(Reason.PERMISSION_DENIED);
+      assertFails(Reason.PERMISSION_DENIED, read::join);
+      async(() -> client.updateDialogs(UpdateDialogsRequest.newBuilder().setUser("calm").build()));
+      assertEquals("calm", cluster.accept().next(UpdateDialogsRequest.class).getUser());
+      client.close();
+    }
+  }
+
   private static TrimRequest trimOf(String timeline, long keep) {
     return TrimRequest.newBuilder().setTimeline(timeline).setKeepMessages(keep).build();
   }
@@ -156,7 +176,7 @@ class SafetyTest {
   void closeEndsTheCallsInLine() throws InterruptedException {
     TidemarkClient client = cluster.client();
     async(() -> client.trim(KEEP_100));
-    for (int refusals = 0; refusals < 5; refusals++) {
+    for (int refusals = 0; refusals < 6; refusals++) {
       cluster.accept().fail(Reason.OVERLOADED);
     }
     cluster.accept().fail(Reason.OVERLOADED, 900, Map.of());
