@@ -42,6 +42,8 @@ type fsmAdapter struct {
 	mu sync.Mutex
 	// awaited has the channel for the result of each entry of the backlog that may have a caller.
 	awaited map[uint64]chan proposer.Result
+	// began is when the batch began that is being applied; zero if there is none.
+	began time.Time
 	// progressed is closed when more entries were applied.
 	progressed chan struct{}
 }
@@ -83,6 +85,16 @@ func (f *fsmAdapter) announce() {
 
 // backlog returns the size of the committed entries that are not applied yet.
 func (f *fsmAdapter) backlog() (bytes uint64) { return uint64(max(f.backlogBytes.Load(), 0)) }
+
+// running returns for how long the present batch has been applied, or 0.
+func (f *fsmAdapter) running() time.Duration {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.began.IsZero() {
+		return 0
+	}
+	return time.Since(f.began)
+}
 
 // Apply implements raft.FSM. Raft calls ApplyBatch instead.
 func (f *fsmAdapter) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
@@ -149,10 +161,14 @@ func (f *fsmAdapter) applyNext() {
 	}
 	// A leader's Raft counts an entry as stored before it is synced; see leaderlog.go.
 	f.must(f.logs.AwaitSynced(batch[len(batch)-1].Index))
+	f.mu.Lock()
+	f.began = time.Now()
+	f.mu.Unlock()
 	results := f.apply(batch)
 	f.onApplied(f.entryTime)
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.began = time.Time{}
 	f.announce()
 	for i, l := range batch {
 		f.backlogBytes.Add(-int64(len(l.Data)))

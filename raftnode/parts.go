@@ -50,7 +50,7 @@ func (n *Node) buildParts(notify <-chan bool) {
 		hasResigned: n.elections.HasResigned,
 		notify:      notify,
 	}
-	n.leadership.slow = &slowLeader{environment: n.environment, leadership: n.leadership}
+	n.leadership.slow = &slowLeader{environment: n.environment, leadership: n.leadership, resign: n.elections.Resign}
 	n.attachElections()
 	n.reads = n.newReads()
 	n.buildAnnouncements()

@@ -20,8 +20,6 @@ const (
 	// restAfterHandOver is the least time between two transfers of one node. A node that is slow only while it
 	// leads would otherwise send leadership round and round.
 	restAfterHandOver = 10 * time.Minute
-	// restAfterFailure follows a transfer that failed, since each one interrupts the writes.
-	restAfterFailure = time.Minute
 	// sampleTime is the mean time between two samples of the wait for a processor.
 	sampleTime = 250 * time.Millisecond
 )
@@ -30,6 +28,8 @@ const (
 type slowLeader struct {
 	*environment
 	leadership *leadership
+	// resign asks the other voters to elect another leader.
+	resign func(term uint64, why string)
 
 	// restsUntil is the earliest time of the next transfer. It belongs to run.
 	restsUntil time.Time
@@ -55,6 +55,9 @@ func (s *slowLeader) run() {
 	var term uint64
 	var row slowness.Row
 	for s.sampleWaits() {
+		if running := s.leadership.fsm.running(); running >= slowness.Period {
+			s.delays.Add(slowness.Apply, running)
+		}
 		delay, wrote := s.delays.EndPeriod()
 		if now := s.leadership.raft.CurrentTerm(); now != term || !s.leadership.Leads(now) {
 			term, row = now, slowness.Row{}
@@ -136,12 +139,10 @@ func (s *slowLeader) handOver(verdict *slowness.Verdict, term uint64) {
 	s.logger.Warn("this node stays far slower than a majority; transferring leadership",
 		"to", successor, "own_answer", verdict.Own, "majority_answer", verdict.Majority)
 	_, err := s.leadership.transferOnRequest(s.ctx, successor)
-	if s.leadership.Leads(term) { // not by err: a slow node can miss the deadline of a transfer that succeeds
-		s.restsUntil = time.Now().Add(restAfterFailure)
-		s.stay(verdict, fmt.Sprint("the transfer has failed: ", err))
-		return
-	}
-	if s.leadership.handedOver.Load() != term { // it has lost its leadership in another way
+	switch {
+	case s.leadership.Leads(term): // a transfer waits for the entries in flight, and this node may be too slow for that
+		s.resign(term, fmt.Sprintf("%v, and a transfer has failed: %v", verdict, err))
+	case s.leadership.handedOver.Load() != term: // it has lost its leadership in another way
 		return
 	}
 	s.metrics.slowTransfers.Inc()

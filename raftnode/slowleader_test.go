@@ -106,6 +106,8 @@ func newDiskCluster(t *testing.T, voters int) *diskCluster {
 		cfg.ProbeInterval, cfg.CommitTimeout = time.Second, 250*time.Millisecond
 		id, open, dial := cfg.NodeID, cfg.OpenLogs, cfg.DialContext
 		cfg.Standby = id == "far"
+		var steps atomic.Uint64
+		cfg.Steps = func() uint64 { return steps.Add(1) }
 		cfg.OpenLogs = func(o logstore.Options) (_ Logs, err error) {
 			l := &slowLogs{turn: make(chan struct{}, 1), report: o.OnAppend, syncTime: func() time.Duration {
 				took, _ := c.syncTimes.LoadOrStore(id, time.Millisecond)
@@ -195,8 +197,9 @@ func TestLeaderWithASlowDiskHandsOver(t *testing.T) {
 func TestLeaderThatIsSlowForAnotherReasonHandsOver(t *testing.T) {
 	t.Parallel()
 	for name, begin := range map[string]func(c *diskCluster){
-		"it applies slowly":  func(c *diskCluster) { c.first.beforeApply(func() { time.Sleep(slowSync / 5) }) },
-		"it is far from all": func(c *diskCluster) { c.distant.Store(c.first.address, true) },
+		"it applies slowly":                 func(c *diskCluster) { c.first.beforeApply(func() { time.Sleep(slowSync / 5) }) },
+		"its store is busy with other work": func(c *diskCluster) { stopApplying(c.t.(*testing.T), c.first) },
+		"it is far from all":                func(c *diskCluster) { c.distant.Store(c.first.address, true) },
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
 			c := newDiskCluster(t, 3)

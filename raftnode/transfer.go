@@ -209,7 +209,7 @@ func (l *leadership) reluctance(info *peer.Info, behind bool) int {
 func (l *leadership) handOver(ctx context.Context, target raft.Server, term uint64) error {
 	// Each entry in flight takes a round trip, and asking for the log one or two. An entry also takes a sync of
 	// this node, and one that removes text up to two more.
-	syncs := time.Duration(3*l.cfg.MaxInFlightEntries) * l.delays.Delay()
+	syncs := time.Duration(3*l.cfg.MaxInFlightEntries) * min(l.delays.Delay(), l.cfg.ElectionTimeout)
 	ready, cancel := l.peers.clients.Within(ctx, l.cfg.ElectionTimeout+syncs, l.cfg.MaxInFlightEntries+2)
 	defer cancel()
 	if !l.proposer.Drained(ready.Done()) {

@@ -107,12 +107,12 @@ func (m *Meter) Add(part Part, took time.Duration) {
 	m.parts[part] = mean{m.parts[part].sum + took, m.parts[part].count + 1}
 }
 
-// EndPeriod returns the sum of the period's means, and whether the log was written in it.
+// EndPeriod returns the sum of the period's means, and whether it had writes.
 func (m *Meter) EndPeriod() (delay time.Duration, wrote bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	work := m.parts[Append].value() + m.parts[Apply].value()
-	m.wait, wrote = m.parts[Wait].value(), m.parts[Append].count > 0
+	m.wait, wrote = m.parts[Wait].value(), m.parts[Append].count+m.parts[Apply].count > 0
 	if m.idle++; wrote || m.idle >= idlePeriods {
 		m.work, m.idle = work, 0
 	}
