@@ -87,12 +87,8 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		connections, _ := g.waiting()
 		return connections
 	})
-	gauge("memory_limit_bytes", "The budget of memory for requests and answers.", func() int {
-		return int(g.memory.Size())
-	})
-	gauge("memory_bytes", "Memory of requests, and of what waits for devices.", func() int {
-		return int(g.memory.Charged())
-	})
+	gauge("memory_limit_bytes", "The budget of memory for calls.", func() int { return int(g.memory.Size()) })
+	gauge("memory_bytes", "Memory of requests and of waiting frames.", func() int { return int(g.memory.Charged()) })
 	gauge("users", "Users with a session.", func() int {
 		g.mu.Lock()
 		defer g.mu.Unlock()

@@ -87,7 +87,8 @@ func (a *applier) apply(logs []*raft.Log) []proposer.Result {
 	history, began := a.machine.Applied().History, tidemark.Time(start.UnixNano())
 	for i := range results {
 		answer := &answers[i]
-		answer.Results, answer.History, answer.Began, answer.Ended = results[i], history, began, began+tidemark.Time(took)
+		answer.Results, answer.History = results[i], history
+		answer.Began, answer.Ended = began, began+tidemark.Time(took)
 	}
 	a.applied.Store(logs[len(logs)-1].Index)
 	a.metrics.applySeconds.Observe(took.Seconds())

@@ -12,8 +12,8 @@ import (
 // and those that a member lacks, but at most keepBytes. Beyond that it keeps what the receiver of a
 // snapshot will need, and it cuts nothing under a member that gains on the leader. Raft's own
 // TrailingLogs counts entries, and one entry can have ten bytes or half a mebibyte. So after an install Raft
-// tries to delete nearly everything, and retainingLog deletes no further than deletable. The budget of the disk overrides
-// all of that; see logbudget.go.
+// tries to delete nearly everything, and retainingLog deletes no further than deletable. The budget of the disk
+// overrides all of that; see logbudget.go.
 //
 // retention learns ages and sizes while entries are applied. After a restart, the existing log
 // counts as new, and its size is estimated.

@@ -123,8 +123,8 @@ func (b *Budget) excess() int64 { return b.Charged() - b.size/8*5 }
 func (b *Budget) fits(kind Kind, own, n int64) bool {
 	charged, least := b.Charged(), b.size/128
 	if kind == Unread && n <= Allowance {
-		// That is more than large requests ever get. A relay or a gateway has the calls of many users on one connection,
-		// and a stream ends if one of its requests is refused.
+		// That is more than large requests ever get. A relay or a gateway has the calls of many users on one
+		// connection, and a stream ends if one of its requests is refused.
 		least = b.size / 6
 	}
 	switch {

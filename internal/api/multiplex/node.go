@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// maxIdleWorkers is how many goroutines wait for calls. A call needs a stack that a new goroutine has to grow to, in
-	// several steps.
+	// maxIdleWorkers is how many goroutines wait for calls. A call needs a stack that a new goroutine has to grow to,
+	// in several steps.
 	maxIdleWorkers = 128
 	// A node is busy if it had more than busyReads reads in progress for each processor, on average over loadWindow.
 	// Reads hardly wait for anything but a processor, so that is the length of their queue. Unlike CPU time, it also

@@ -21,19 +21,20 @@ var (
 // settings lists the times and rates of the manual that nobody has measured: timeouts and limits of the code, and the
 // numbers of examples. No pattern can tell them from a measured figure.
 var settings = map[string][]string{
-	"docs/build/offline.md":      {"30 seconds"},
-	"docs/build/presence.md":     {"2 seconds", "4 seconds"},
-	"docs/build/streaming.md":    {"8 seconds"},
-	"docs/operate/servers.md":    {"30 seconds"},
-	"docs/operate/sizing.md":     {"1,000 such messages a second"},
-	"docs/reference/calls.md":    {"30 seconds"},
-	"docs/reference/clients.md":  {"2 seconds", "5 seconds", "7 seconds"},
-	"docs/reference/gateway.md":  {"7 seconds", "10 seconds", "30 seconds"},
-	"docs/reference/hooks.md":    {"250 ms"},
-	"docs/reference/http.md":     {"2 seconds", "5 seconds", "10 seconds"},
-	"docs/reference/overload.md": {"250 times a second"},
-	"docs/runbooks.md":           {"3 seconds"},
-	"docs/reference/search.md":   {"200 ms", "11 seconds", "30 seconds"},
+	"docs/build/offline.md":       {"30 seconds"},
+	"docs/build/presence.md":      {"2 seconds", "4 seconds"},
+	"docs/build/streaming.md":     {"8 seconds"},
+	"docs/concepts/guarantees.md": {"1.5 s", "2.25 s", "6 s", "100 ms", "25 s", "200 ms"},
+	"docs/operate/servers.md":     {"30 seconds"},
+	"docs/operate/sizing.md":      {"1,000 such messages a second", "2 MB a second", "20 Mbit/s"},
+	"docs/reference/calls.md":     {"30 seconds"},
+	"docs/reference/clients.md":   {"2 seconds", "5 seconds", "7 seconds", "30 s"},
+	"docs/reference/gateway.md":   {"7 seconds", "10 seconds", "30 seconds"},
+	"docs/reference/hooks.md":     {"250 ms"},
+	"docs/reference/http.md":      {"2 seconds", "5 seconds", "10 seconds"},
+	"docs/reference/overload.md":  {"250 times a second"},
+	"docs/runbooks.md":            {"3 seconds"},
+	"docs/reference/search.md":    {"200 ms", "11 seconds", "30 seconds"},
 }
 
 // looseFigures returns the figures of a page that are neither settings nor links to docs/reference/benchmarks.md. Pages

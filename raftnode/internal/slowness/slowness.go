@@ -1,7 +1,7 @@
 // Package slowness decides whether a node stays so slow that another voter should lead.
 //
-// Each node measures the time that it adds to the answer of a write: the wait for a processor, the write of its log, and
-// applying the entry. All nodes do the same work, so these times compare, whichever resource is slow.
+// Each node measures the time that it adds to the answer of a write: the wait for a processor, the write of its log,
+// and applying the entry. All nodes do the same work, so these times compare, whichever resource is slow.
 package slowness
 
 import (
@@ -51,7 +51,9 @@ func Judge(own time.Duration, others map[string]time.Duration, voters int) *Verd
 	if own < Floor || len(v.Faster) < majority {
 		return nil
 	}
-	slices.SortFunc(v.Faster, func(a, b string) int { return cmp.Or(cmp.Compare(others[a], others[b]), cmp.Compare(a, b)) })
+	slices.SortFunc(v.Faster, func(a, b string) int {
+		return cmp.Or(cmp.Compare(others[a], others[b]), cmp.Compare(a, b))
+	})
 	v.Majority = others[v.Faster[majority-1]]
 	return v
 }
