@@ -101,7 +101,7 @@ type Sample struct {
 	// SmallQuestions and CommitsLearned count how often the process has taken the quick ways of reads.
 	SmallQuestions uint64 `json:"small_questions,omitempty"`
 	CommitsLearned uint64 `json:"commits_learned,omitempty"`
-	// UnconfirmedReads counts the reads that it has left to clients to confirm, and RepeatedReads those that they did not.
+	// UnconfirmedReads counts the reads that it has left to clients to confirm, and RepeatedReads the failures.
 	UnconfirmedReads uint64 `json:"unconfirmed_reads,omitempty"`
 	RepeatedReads    uint64 `json:"repeated_reads,omitempty"`
 }

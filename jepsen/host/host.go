@@ -166,7 +166,7 @@ type Stats struct {
 	FirstLogIndex, LastLogIndex uint64
 	// SmallQuestions counts those of its read index rounds, and CommitsLearned the commits that it has learned early.
 	SmallQuestions, CommitsLearned uint64
-	// UnconfirmedReads counts the reads that it has left to clients to confirm, and RepeatedReads those that they did not.
+	// UnconfirmedReads counts the reads that it has left to clients to confirm, and RepeatedReads the failures.
 	UnconfirmedReads, RepeatedReads uint64
 	// LogBytes and StoreBytes are the sizes on the disk. FiltersLoading counts the filters that the store is filling.
 	LogBytes, StoreBytes, FiltersLoading int

@@ -246,9 +246,9 @@ func (s *spaces) arrive(to NodeID, faults map[NodeID]link) error {
 	return nil
 }
 
-// abort resets the connections that a node has opened to the Raft port of a peer. A filter resets a connection only with
-// its next packet, and that is all that happens on a kernel that cannot destroy sockets. Accepted connections are left
-// to the filter: if one has just ended, the kernel would destroy the listener in its place.
+// abort resets the connections that a node has opened to the Raft port of a peer. A filter resets a connection only
+// with its next packet, and that is all that happens on a kernel that cannot destroy sockets. Accepted connections are
+// left to the filter: if one has just ended, the kernel would destroy the listener in its place.
 func (m *space) abort(peer netip.Addr) {
 	diag, err := netlink.NewHandleAt(m.ns, unix.NETLINK_INET_DIAG)
 	if err != nil {

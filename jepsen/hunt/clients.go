@@ -16,7 +16,9 @@ var OfClients = []Search{{
 	Bug: planted.EarlierQuestion, Mix: []string{"refuse-leader"}, Checkers: []string{"stale-read"},
 	Duration: 15 * time.Second,
 	Adjust: func(o *run.Options) {
-		hasty(o)
-		o.Partial, o.Workloads = true, []string{"stream", "read"}
+		o.Partial, o.Workloads = true, []string{"unary", "read"}
+		o.Hot, o.Cold = 2, 0
+		o.Calm, o.Hold = 1500*time.Millisecond, 1500*time.Millisecond
+		o.Patience = 200 * time.Millisecond // or all threads soon wait for a round of the former leader
 	},
 }}
