@@ -168,7 +168,8 @@ func (a *Access) Records(ctx context.Context, kind pb.AccessKind, owner string) 
 
 // WhoAmI returns who the cluster takes this client for.
 func (a *Access) WhoAmI(ctx context.Context) (*pb.WhoAmIResponse, error) {
-	return do(ctx, a.c, call{name: "WhoAmI"}, func(ctx context.Context, node *endpoint) (*pb.WhoAmIResponse, error) {
+	kind := call{name: "WhoAmI", request: (*pb.WhoAmIRequest)(nil)}
+	return do(ctx, a.c, kind, func(ctx context.Context, node *endpoint) (*pb.WhoAmIResponse, error) {
 		return node.access.WhoAmI(ctx, &pb.WhoAmIRequest{})
 	})
 }

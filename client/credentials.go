@@ -95,7 +95,8 @@ func authorization(token string) (map[string]string, error) {
 
 func checkToken(token string) error {
 	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return unauthenticated("UNAUTHENTICATED", nil, "the token is empty, or has spaces or characters that are not ASCII")
+		return unauthenticated("UNAUTHENTICATED", nil,
+			"the token is empty, or has spaces or characters that are not ASCII")
 	}
 	return nil
 }

@@ -264,9 +264,9 @@ func (e *endpoints) anyLocked() *endpoint {
 	return best
 }
 
-// reader returns the leader for a linearizable read, or nil if it is unknown or busy. The client prefers a leader only on
-// a shared stream, because no other answer says that it is busy.
-func (e *endpoints) reader() *endpoint {
+// reader returns the leader for a linearizable read, or nil if it is unknown or busy. The client prefers a leader only
+// on a shared stream, because no other answer says that it is busy.
+func (e *endpoints) reader(request any) *endpoint {
 	if !e.shared.InUse() {
 		return nil
 	}
@@ -280,7 +280,7 @@ func (e *endpoints) reader() *endpoint {
 			leader = e.given[i]
 		}
 	}
-	if leader == nil || !e.shared.HasRoom(leader.conn.link().ClientConn) {
+	if leader == nil || !e.shared.HasRoom(leader.conn.link().ClientConn, request) {
 		return nil
 	}
 	return leader

@@ -164,7 +164,7 @@ type retrier struct {
 	wait backoff
 	// place is nil until the call has met a line or a refusal.
 	place *place
-	// toLeader says that the attempt is meant for the leader, and superseded that another one has ended the last attempt.
+	// toLeader says that the attempt is meant for the leader, and superseded that a new leader has ended the last one.
 	toLeader, superseded bool
 	// timeouts counts the attempts that took too long.
 	timeouts int
@@ -210,8 +210,8 @@ func (r *retrier) choose(ctx context.Context) *endpoint {
 	if r.wait.failures > 0 {
 		return r.c.nodes.any()
 	}
-	if multiplex.IsLinearizable(r.call.request) {
-		if leader := r.c.nodes.reader(); leader != nil {
+	if multiplex.SharesReadIndex(r.call.request) { // WhoAmI too, so that one node verifies a token
+		if leader := r.c.nodes.reader(r.call.request); leader != nil {
 			r.toLeader = true
 			return leader
 		}

@@ -226,7 +226,7 @@ func TestReadsGoToTheLeaderWhileItHasRoom(t *testing.T) {
 			return n
 		}
 		calm, session := elsewhere(1, client.Linearizable()), elsewhere(1, client.Session())
-		busy := elsewhere(16*runtime.GOMAXPROCS(0), client.Linearizable())
+		busy := elsewhere(32*runtime.GOMAXPROCS(0), client.Linearizable())
 		time.Sleep(2 * time.Second)
 		if after := elsewhere(1, client.Linearizable()); calm > 0 || session == 0 || busy == 0 || after > 0 {
 			t.Errorf("followers answered %d reads, %d of a session, %d under load and %d after it", calm, session, busy, after)

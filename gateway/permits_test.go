@@ -44,13 +44,18 @@ func TestAnAppStartAsksOneNodeEachQuestionOnce(t *testing.T) {
 		}
 		s := w.gateway(func(o *Options) { o.DialOptions = append(o.DialOptions, grpc.WithChainUnaryInterceptor(count)) })
 		token := w.key("b", "bob", 0)
-		eventually(t, "the stream is open", func() bool {
+		isOpen := func() bool {
 			part := &multiplexpb.Call{Method: pb.AccessService_WhoAmI_FullMethodName}
 			ctx := forwarding.Read(affinity.With(withToken(within(t), token), "bob"))
 			request := &multiplexpb.Reads{Parts: []*multiplexpb.Call{part}}
 			return s.cluster.devices.Forward(ctx, multiplex.ReadsMethod, request, &multiplexpb.ReadAnswers{}) == nil
-		})
+		}
+		for range 3 { // the gateway finds the leader, and opens a stream to it
+			eventually(t, "the stream is open", isOpen)
+			time.Sleep(10 * time.Millisecond)
+		}
 		clear(calls)
+		clear(nodes)
 		d := s.connect(`"token": %q, "user": "bob", "device": "d"`, token)
 		d.ok(followFeeds)
 		d.ok(syncBob)

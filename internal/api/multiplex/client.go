@@ -143,21 +143,25 @@ func (c *Client) do(ctx context.Context, s *stream, method string, request any) 
 		return nil, ErrNotBegun
 	}
 	for read := readOf(s, request); ; read = multiplexpb.Read_READ_REPEATED {
-		if read == multiplexpb.Read_READ_PLAIN && s.avoids(shapeOf(method, request)) {
+		if read == multiplexpb.Read_READ_PLAIN && s.avoids(request) {
 			return nil, ErrNotBegun
 		}
 		pending, err := c.prepare(ctx, s, method, request)
+		// A gateway must not let one device take the stream from the others.
+		if err == ErrNotBegun && read == multiplexpb.Read_READ_PLAIN && !c.isGateway() {
+			s.avoid(request)
+		}
 		if err != nil {
 			return nil, err
 		}
-		if pending.Read = read; read == multiplexpb.Read_READ_PLAIN && s.leads.Load() && IsLinearizable(request) {
+		if pending.Read = read; read == multiplexpb.Read_READ_PLAIN && s.leads.Load() && isLinearizable(request) {
 			if p := c.planFor(s); len(p.witnesses) > 0 {
 				pending.Read, pending.plan = multiplexpb.Read_READ_UNCONFIRMED, p
 			}
 		}
 		switch ended := s.do(ctx, pending); {
 		case ended.err == errTooLarge:
-			s.avoid(shapeOf(method, request))
+			s.avoid(request)
 			return nil, ErrNotBegun
 		case !ended.unconfirmed || plantedErrorUnconfirmed(ended.err):
 			return ended.response, ended.err
@@ -193,10 +197,10 @@ func (c *Client) prepare(ctx context.Context, s *stream, method string, request 
 	return nil, ErrNotBegun
 }
 
-// HasRoom reports whether the node of a connection would say if it were too busy for a read, and has not lately.
-func (c *Client) HasRoom(conn *grpc.ClientConn) bool {
+// HasRoom reports whether the node of a connection would say if it were too busy for a request, and has not lately.
+func (c *Client) HasRoom(conn *grpc.ClientConn, request any) bool {
 	s := c.streamOf(conn)
-	return s != nil && s.hasRoom()
+	return s != nil && s.confirms && !s.isBusy() && !s.avoids(request)
 }
 
 // Leads reports whether the node of a connection has last said that it leads.
@@ -255,7 +259,7 @@ func (c *Client) run(conn *grpc.ClientConn) error {
 	s := &stream{
 		upstream: upstream, confirms: first.GetView() != nil, wake: make(chan struct{}, 1),
 		sessions: sessionNumbers{most: limitsOf(c.isGateway())}, queue: queue{atOnce: !c.isGateway()},
-		sent: map[uint64]*call{}, largeAt: map[shape]time.Time{},
+		sent: map[uint64]*call{}, aloneAt: map[shape]time.Time{},
 		questions: questions{roundTrip: min(time.Since(began), maxFirstRoundTrip)},
 	}
 	s.noteRole(first.GetRole(), time.Now())

@@ -14,8 +14,7 @@ import (
 // This file is the client's part of that: steps b to d of the proof in raftnode/internal/reads/unconfirmed.go.
 
 const (
-	// slowWitness is how long a read waits for its witnesses after the leader's answer, beside two of their round
-	// trips.
+	// slowWitness is how long a read waits for its witnesses after the leader's answer, beside two round trips.
 	slowWitness = 20 * time.Millisecond
 	// maxFirstRoundTrip bounds the first estimate of a round trip, which includes the time to connect.
 	maxFirstRoundTrip = 250 * time.Millisecond

@@ -1,5 +1,5 @@
-// Package multiplex carries the unary calls of the Go SDK over one stream to each node. A gRPC call of its own costs both
-// sides several times what most requests do: headers with the token, a stream, and system calls.
+// Package multiplex carries the unary calls of the Go SDK over one stream to each node. A gRPC call of its own costs
+// both sides several times what most requests do: headers with the token, a stream, and system calls.
 //
 // [Client] is the client's end. It is an interceptor below the SDK, which still chooses nodes and retries. [Node] is
 // the other end. The stream is only a shortcut: without one, calls go the usual way. On a stream, the client confirms

@@ -15,7 +15,7 @@ const (
 	// Reads hardly wait for anything but a processor, so that is the length of their queue. Unlike CPU time, it also
 	// shows a quota, and other processes on the machine.
 	loadWindow = 100 * time.Millisecond
-	busyReads  = 2
+	busyReads  = 5
 )
 
 // Node is what the streams of one node share. The zero value is ready for use.

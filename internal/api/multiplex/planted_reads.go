@@ -22,10 +22,10 @@ func (q *questions) plantedKeep(view *multiplexpb.View, asked time.Time) {
 	}
 }
 
-// plantedEarlier returns nil. With the bug EarlierQuestion, a view also counts for the reads that begin up to a second
-// after its question left. The check "stale-read" finds it.
+// plantedEarlier returns nil. With the bug EarlierQuestion, a view also counts for the reads that begin up to three
+// seconds after its question left. The check "stale-read" finds it.
 func (q *questions) plantedEarlier() *multiplexpb.View {
-	if planted.Is(planted.EarlierQuestion) && time.Since(q.plantedLast.asked) < time.Second {
+	if planted.Is(planted.EarlierQuestion) && time.Since(q.plantedLast.asked) < 3*time.Second {
 		return q.plantedLast.view
 	}
 	return nil

@@ -57,8 +57,8 @@ func SharesReadIndex(request any) bool {
 	return !weaker && WritesNothing(request)
 }
 
-// IsLinearizable reports whether a request writes nothing, and needs a read index.
-func IsLinearizable(request any) bool {
+// isLinearizable reports whether a request writes nothing, and needs a read index.
+func isLinearizable(request any) bool {
 	_, ofThisNode := request.(*pb.WhoAmIRequest)
 	return !ofThisNode && SharesReadIndex(request)
 }

@@ -16,7 +16,7 @@ import (
 
 // Session does calls for one user, concurrently.
 type Session interface {
-	// Do returns the answer, without its id. ctx has the call's deadline and headers. Equal views should be one pointer.
+	// Do returns the answer, without its id. ctx has the call's deadline and headers. Equal views are one pointer.
 	Do(ctx context.Context, call *multiplexpb.Call) *multiplexpb.Answer
 }
 
@@ -109,7 +109,7 @@ func (n *Node) Serve(downstream multiplexpb.MultiplexService_MultiplexServer, h 
 	received := make(chan struct{})
 	go func() { // it ends when the stream does
 		defer close(received)
-		// Without room for the next frame, the stream ends in order too. The client then learns which calls never began.
+		// Without room for the next frame, the stream ends in order too. So the client knows what never began.
 		if err := s.receive(); err != io.EOF && !errors.Is(err, tidemark.ErrOverloaded) {
 			s.fail(err)
 		}

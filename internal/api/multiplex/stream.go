@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -38,9 +39,9 @@ type stream struct {
 	// cancelled has the ids for the next frame.
 	cancelled []uint64
 	questions questions
-	// busyAt is when the node last said that it is busy, and largeAt when it last withheld an answer of a shape.
+	// busyAt is when the node last said that it is busy, and aloneAt when a read of a shape last had to go alone.
 	busyAt  time.Time
-	largeAt map[shape]time.Time
+	aloneAt map[shape]time.Time
 	// watcher is not nil while watch is due.
 	watcher *time.Timer
 	ended   bool
@@ -61,44 +62,46 @@ func (s *stream) do(ctx context.Context, c *call) outcome {
 	}
 }
 
-// shape is what the reads have in common whose answers tend to be equally large.
+// shape is what the reads have in common that tend to have equally large answers, and the same headers.
 type shape struct {
-	method string
-	limit  uint32
+	request reflect.Type
+	limit   uint32
 }
 
-func shapeOf(method string, request any) shape {
+func shapeOf(request any) shape {
+	s := shape{request: reflect.TypeOf(request)}
 	if page, ok := request.(interface{ GetLimit() uint32 }); ok {
-		return shape{method, page.GetLimit()}
+		s.limit = page.GetLimit()
 	}
-	return shape{method: method}
+	return s
 }
 
-// spell is how long the client goes by a busy leader, and by an answer that was too large.
+// spell is how long the client goes by a busy leader, and by a read that the stream could not carry.
 const spell = time.Second
 
 // errTooLarge is the outcome of a read whose answer the node has withheld.
 var errTooLarge = errors.New("the answer is too large for the stream")
 
-// avoid has reads of a shape go the usual way for a while, or an export would read each of its pages twice.
-func (s *stream) avoid(large shape) {
+// avoid has reads like a request go the usual way for a while. Otherwise an export would read each page twice, and
+// the leader would get reads that do not count for its load.
+func (s *stream) avoid(request any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.largeAt, func(_ shape, at time.Time) bool { return time.Since(at) >= spell })
-	s.largeAt[large] = time.Now()
+	maps.DeleteFunc(s.aloneAt, func(_ shape, at time.Time) bool { return time.Since(at) >= spell })
+	s.aloneAt[shapeOf(request)] = time.Now()
 }
 
-func (s *stream) avoids(read shape) bool {
+func (s *stream) avoids(request any) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	at, large := s.largeAt[read]
-	return large && time.Since(at) < spell
+	at, alone := s.aloneAt[shapeOf(request)]
+	return alone && time.Since(at) < spell
 }
 
-func (s *stream) hasRoom() bool {
+func (s *stream) isBusy() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.confirms && (s.busyAt.IsZero() || time.Since(s.busyAt) >= spell)
+	return !s.busyAt.IsZero() && time.Since(s.busyAt) < spell
 }
 
 // cancel tells the node. The call's place at the client is free now, so its work must not go on.
