@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 	"time"
 
@@ -75,9 +76,11 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	run := exporting{Export: *e, c: c, w: w, users: userSet{}}
 	run.Read, run.Written = inTurn(&turn, e.Read), inTurn(&turn, e.Written)
 	err = runParts(ctx, func(yield func(exportPart, uint64) bool) {
-		const lineBytes = 256 // beside the content
 		for _, head := range heads {
-			size := head.Bytes + lineBytes*(uint64(head.Last+1-head.First)+2*head.Participants)
+			size := linesBytes(&head)
+			if strings.HasPrefix(string(head.ID), tidemark.InboxPrefix) {
+				size = max(size, spoolMemory/inboxesAtOnce)
+			}
 			if !yield(run.partOf(head), size) {
 				return
 			}
@@ -91,6 +94,12 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	}
 	run.summary.Elapsed, run.summary.Damaged = time.Since(begin), run.damaged
 	return run.summary, run.damage
+}
+
+// linesBytes is about the size of a timeline's lines, without the messages that an inbox refers to.
+func linesBytes(head *client.Timeline) uint64 {
+	const lineBytes = 256 // beside the content
+	return head.Bytes + lineBytes*(uint64(head.Last+1-head.First)+2*head.Participants)
 }
 
 // inTurn returns a function that calls f, if that is not nil, under a lock.
@@ -120,6 +129,7 @@ type exporting struct {
 // partOf returns the part that exports a timeline.
 func (r *exporting) partOf(head client.Timeline) exportPart {
 	return func(ctx context.Context, lines *spool) func() error {
+		lines.lines = make([]byte, 0, min(linesBytes(&head), spoolMemory))
 		e := timelineExport{Export: &r.Export, members: userSet{}, roots: map[tidemark.SeqID]bool{}, users: userSet{}}
 		n, first, err := e.timeline(ctx, r.c, lines, head)
 		participants, dialogs := 0, 0

@@ -2,13 +2,17 @@ package transfer_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc"
 
 	"tidemark"
 	"tidemark/client"
@@ -16,13 +20,14 @@ import (
 	"tidemark/housekeeping"
 	"tidemark/internal/exchange"
 	"tidemark/rpc/rpctest"
+	pb "tidemark/rpc/tidemarkv1"
 )
 
 // connect starts a cluster of one node.
-func connect(t *testing.T) (context.Context, *client.Client) {
+func connect(t *testing.T, more ...client.Option) (context.Context, *client.Client) {
 	t.Helper()
 	options := rpctest.Options{Housekeeping: func(_ string, o *housekeeping.Options) { o.Interval = 20 * time.Millisecond }}
-	c, err := client.New(rpctest.Start(t, 1, options).Addresses())
+	c, err := client.New(rpctest.Start(t, 1, options).Addresses(), more...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,5 +110,35 @@ func TestExportOfWhatIsTrimmedMeanwhile(t *testing.T) {
 	}
 	if want := []transfer.Beginning{{Timeline: "a", First: messages - kept + 1}, {Timeline: "b", First: messages + 1}}; !slices.Equal(summary.Trimmed, want) {
 		t.Errorf("trimmed are %v, want %v", summary.Trimmed, want)
+	}
+}
+
+// The listed size of an inbox leaves out the messages that it refers to, so many at a time could take any memory.
+func TestExportReadsFewInboxesAtATime(t *testing.T) {
+	t.Parallel()
+	const inboxes, most = 32, 4
+	var reads atomic.Int32
+	ctx, c := connect(t, client.WithDialOptions(grpc.WithChainUnaryInterceptor(func(
+		ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
+		options ...grpc.CallOption,
+	) error {
+		if method == pb.TimelineService_Read_FullMethodName {
+			reads.Add(1)
+		}
+		return invoke(ctx, method, request, reply, conn, options...)
+	})))
+	var to []tidemark.TimelineID
+	for i := range inboxes {
+		to = append(to, tidemark.TimelineID(fmt.Sprint(tidemark.InboxPrefix, "u", i)))
+	}
+	if _, err := c.Append(ctx, client.Draft{Timeline: "a"}, client.FanOutTo(to...)); err != nil {
+		t.Fatal(err)
+	}
+	var ahead int32
+	export := transfer.Export{Prefix: tidemark.InboxPrefix, Written: func() { ahead = cmp.Or(ahead, reads.Load()) }}
+	summary, err := export.Run(ctx, c, exchange.NewWriter(io.Discard))
+	if err != nil || summary.Messages != inboxes || ahead == 0 || ahead > most {
+		t.Errorf("%d messages are exported, and %d inboxes were read before the first was written: %v",
+			summary.Messages, ahead, err)
 	}
 }

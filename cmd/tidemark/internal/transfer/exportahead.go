@@ -10,7 +10,8 @@ import (
 )
 
 // partsAtOnce is how many small parts of an export are read at a time. Each takes several calls, one after the other.
-const partsAtOnce = 32
+// An inbox does not tell its size, so each of the inboxesAtOnce may fill a spool.
+const partsAtOnce, inboxesAtOnce = 32, 4
 
 // exportPart collects some lines of an export. finish is called with them, and with no other part at the same time.
 type exportPart func(ctx context.Context, lines *spool) (finish func() error)
@@ -45,7 +46,6 @@ func runParts(ctx context.Context, parts iter.Seq2[exportPart, uint64]) (err err
 			break
 		}
 		next := &running{size: size, finish: make(chan func() error, 1)}
-		next.lines.lines = make([]byte, 0, min(size, spoolMemory))
 		queue, load = append(queue, next), load+size
 		go func() { next.finish <- read(ctx, &next.lines) }()
 	}
