@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"runtime"
 	"strings"
 	"sync"
 	"time"
@@ -72,6 +73,9 @@ func (e *Export) Run(ctx context.Context, c *client.Client, w *exchange.Writer) 
 	if err != nil {
 		return summary, err
 	}
+	// Little of the heap stays in use, so the collector would run all the time. This block puts it off by a fixed
+	// amount, whereas a higher GOGC would multiply the memory of large timelines.
+	defer runtime.KeepAlive(make([]byte, 32<<20))
 	var turn sync.Mutex
 	run := exporting{Export: *e, c: c, w: w, users: userSet{}}
 	run.Read, run.Written = inTurn(&turn, e.Read), inTurn(&turn, e.Written)
