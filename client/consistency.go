@@ -28,7 +28,7 @@ const (
 )
 
 // Linearizable shows every write that was acknowledged, to any client, before the read began. It is
-// the default.
+// the default. It takes one round trip while the client reaches the leader and a majority of the voters.
 func Linearizable() Consistency { return Consistency{kind: consistencyLinearizable} }
 
 // Session shows at least everything that this client has written or read: a client reads its own
@@ -45,8 +45,8 @@ func SessionAt(position tidemark.Position) Consistency {
 }
 
 // Local shows what the node that answers has applied. Unless maxStaleness is 0, the client turns to
-// another node if this one last heard from a leader longer ago than maxStaleness, in whole
-// milliseconds.
+// another node if this one may lack a write that was acknowledged longer ago than maxStaleness, in
+// whole milliseconds.
 func Local(maxStaleness time.Duration) Consistency {
 	return Consistency{kind: consistencyLocal, maxStaleness: maxStaleness}
 }

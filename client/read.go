@@ -147,8 +147,8 @@ type Page struct {
 	Position tidemark.Position
 	// AppliedIndex is the applied index of the node that answered.
 	AppliedIndex uint64
-	// Staleness is how long ago the node that answered last heard from a leader. It is 0 for
-	// linearizable reads.
+	// Staleness is how old the page may be: it has every write that was acknowledged longer ago.
+	// It is 0 for linearizable reads.
 	Staleness time.Duration
 	// Endpoint is the address of the node that answered.
 	Endpoint string

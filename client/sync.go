@@ -73,8 +73,8 @@ type Synced struct {
 	// Position is the position of the result. A read with [SessionAt] of it shows at least as much.
 	Position     tidemark.Position
 	AppliedIndex uint64
-	// Staleness is how long ago the node that answered last heard from a leader. It is 0 for
-	// linearizable reads.
+	// Staleness is how old the answer may be: it has every write that was acknowledged longer ago.
+	// It is 0 for linearizable reads.
 	Staleness time.Duration
 	// Endpoint is the address of the node that answered.
 	Endpoint string
