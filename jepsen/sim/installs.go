@@ -55,9 +55,31 @@ type mishapMachine struct {
 	p *instance
 }
 
+// arrival is a snapshot that an instance receives. It ends with its install, which may have to wait for a batch.
+type arrival struct {
+	raftlog.SnapshotWriter
+	p *instance
+}
+
+func (a *arrival) Abort() error {
+	a.p.arrival.CompareAndSwap(a, nil)
+	return a.SnapshotWriter.Abort()
+}
+
+func (m mishapMachine) ReceiveSnapshot() (raftlog.SnapshotWriter, error) {
+	w, err := m.StateMachine.ReceiveSnapshot()
+	if err != nil {
+		return nil, err
+	}
+	a := &arrival{w, m.p}
+	m.p.arrival.Store(a)
+	return a, nil
+}
+
 func (m mishapMachine) InstallSnapshot(w raftlog.SnapshotWriter) error {
+	defer m.p.arrival.Store(nil)
 	m.p.reach(beforeSwap)
-	if err := m.StateMachine.InstallSnapshot(w); err != nil {
+	if err := m.StateMachine.InstallSnapshot(w.(*arrival).SnapshotWriter); err != nil {
 		return err
 	}
 	if !m.p.isDead() {

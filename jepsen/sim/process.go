@@ -77,6 +77,8 @@ type instance struct {
 	// began is when it was ready, and led its last leadership, if any.
 	began time.Time
 	led   atomic.Pointer[leadership]
+	// arrival is nil unless it receives or installs a snapshot.
+	arrival atomic.Pointer[arrival]
 }
 
 func (p *process) isDead() bool { return p.ctx.Err() != nil }

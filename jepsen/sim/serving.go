@@ -184,7 +184,9 @@ func (w *servingWatch) voter(node *Node, since time.Time, logBegins uint64) majo
 	case free < roomyDisk/2: // a majority of nearly full disks refuses appends on purpose
 	case slow: // two seconds leave no room for fsyncs that take as long
 		v.State = majority.Excepted
-	case node.rejoining.Load() || v.Stored < w.lastChange || v.Stored+1 < logBegins || installs != installsBefore:
+	case node.rejoining.Load() || v.Stored < w.lastChange:
+		v.State = majority.Excepted
+	case v.Stored+1 < logBegins || p.arrival.Load() != nil || installs != installsBefore:
 		v.State = majority.Excepted
 	default:
 		v.State = majority.Up
