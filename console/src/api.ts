@@ -140,6 +140,10 @@ export interface InfoResponse {
   standby: boolean;
   refuses_snapshot: boolean;
   postponed_snapshots: Record<string, string>;
+  backlog_bytes: string;
+  backlog_limit: string;
+  delay_nanos: string;
+  distance_nanos: string;
 }
 
 export interface IntroduceRequest {
@@ -173,7 +177,6 @@ export interface TermRequest {
 
 export interface TermResponse {
   term: string;
-  heard_nanos?: string;
 }
 
 export interface CanRequest {

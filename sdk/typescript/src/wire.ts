@@ -776,7 +776,7 @@ export interface SyncResponse {
   next_page_token?: string;
   position?: string;
   applied_index?: string;
-  /** How long ago this node last heard from a leader; 0 on the leader and for linearizable reads. */
+  /** The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads. */
   staleness_millis?: string;
   history?: History;
   /**
@@ -820,7 +820,7 @@ export interface ReadResponse {
   timeline?: Timeline;
   position?: string;
   applied_index?: string;
-  /** How long ago this node last heard from a leader; 0 on the leader and for linearizable reads. */
+  /** The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads. */
   staleness_millis?: string;
   /** Of ReadRequest.reader: what is before it was left out. 0 if there is none. */
   floor_seq_id?: string;
@@ -1716,8 +1716,8 @@ export interface ConsistencySession {
 
 export interface ConsistencyLocal {
   /**
-   * If given, the read fails with STALE when this node last heard from a
-   * leader longer ago than that many milliseconds.
+   * If given, the read fails with STALE when its staleness would exceed
+   * that many milliseconds. A leader then asks a majority first.
    */
   max_staleness_millis?: string;
 }
