@@ -85,7 +85,7 @@ func atLeast(token []byte) *pb.Consistency {
 	return &pb.Consistency{Level: &pb.Consistency_Session_{Session: &pb.Consistency_Session{Position: token}}}
 }
 
-// stalenessOf converts the staleness that a node reports. A node that has never heard from a leader
+// stalenessOf converts the staleness that a node reports. A node that has not caught up since its start
 // reports more than a time.Duration holds.
 func stalenessOf(millis uint64) time.Duration {
 	return time.Duration(min(millis, math.MaxInt64/uint64(time.Millisecond))) * time.Millisecond

@@ -100,7 +100,7 @@ func (g *readGate) refresh(ctx context.Context, bound time.Duration) error {
 			return err
 		}
 	}
-	return fmt.Errorf("%w: last heard from a leader %v ago; the bound is %v", tidemark.ErrStale,
+	return fmt.Errorf("%w: its data may be %v old; the bound is %v", tidemark.ErrStale,
 		g.node.Staleness().Round(time.Millisecond), bound)
 }
 
