@@ -17,7 +17,6 @@ import (
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/multiplex/multiplexpb"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/overload"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 )
@@ -86,13 +85,20 @@ func (m *multiplexServer) serve(stream multiplexpb.MultiplexService_MultiplexSer
 	defer cancel()
 	defer context.AfterFunc(stream.Context(), cancel)()
 	h.Context, h.View, h.Leads, h.Stopped = ctx, m.view, m.server.options.Node.IsLeader, m.server.draining
-	account := accountOf(ctx)
-	h.Queued = func(bytes int64) { account.Add(overload.Unsent, bytes) }
+	h.Account, h.NoRoom = accountOf(ctx), m.noRoom
 	h.Introduce = func(token string) multiplex.Session {
 		proof := authn.Proof{Authorization: "Bearer " + token}
 		return &userSession{multiplexServer: m, connection: connectionOf(ctx), proof: proof, ofGateway: h.Write != nil}
 	}
 	return m.node.Serve(stream, h)
+}
+
+// noRoom is multiplex.Handler.NoRoom. It drops the replies that meterUnary drops.
+func (m *multiplexServer) noRoom(method string) error {
+	if !isDispensable(method) {
+		return nil
+	}
+	return m.server.toldError(m.server.metrics.nameOf(method), m.server.noRoom("reply"))
 }
 
 // view answers the question of a client. The view of a node that is no service.Witness counts for nothing.
@@ -160,7 +166,8 @@ func (u *userSession) do(
 	ctx context.Context, call *multiplexpb.Call, unconfirmed *service.Unconfirmed,
 ) ([]byte, error) {
 	local, method := u.server.inProcess, call.GetMethod()
-	if method == multiplex.ReadsMethod { // it refuses each part that writes
+	// It refuses each part that writes. Its answer grows without a charge, so it is only for gateways.
+	if method == multiplex.ReadsMethod && u.ofGateway {
 		return u.readTogether(service.WithUnconfirmed(ctx, unconfirmed), call.GetRequest())
 	}
 	if _, ok := local.unary[method]; !ok {

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// ReadsMethod answers a multiplexpb.Reads by a multiplexpb.ReadAnswers. It exists only on a stream, and otherwise
-	// fails with codes.Unimplemented.
+	// ReadsMethod answers a multiplexpb.Reads by a multiplexpb.ReadAnswers. It exists only on the stream of a
+	// gateway, and otherwise fails with codes.Unimplemented.
 	ReadsMethod = "/tidemark.multiplex.v1.MultiplexService/Reads"
 	// MaxReads bounds the parts of such a call. The node begins no further part once it has MaxReadBytes of answers.
 	MaxReads     = 32

@@ -9,8 +9,11 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"tidemark"
 	"tidemark/internal/api/multiplex/multiplexpb"
+	"tidemark/internal/overload"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -27,6 +30,8 @@ type Call struct {
 
 	server   *server
 	received time.Time
+	// charge is what the call holds of the account until it has an answer.
+	charge int64
 	// answer and alone belong to the goroutine of Handler.Write.
 	answer *multiplexpb.Answer
 	alone  bool
@@ -62,8 +67,10 @@ type Handler struct {
 	// View answers a question, and Leads reports whether the node leads. Neither may block.
 	View  func() *multiplexpb.View
 	Leads func() bool
-	// Queued receives the bytes of answers that begin to wait for the stream, and their negative when they stop.
-	Queued func(bytes int64)
+	// Account is that of the connection. If it has no room for a large answer, NoRoom returns the status that replaces
+	// the answer, or nil if the client must get it.
+	Account *overload.Account
+	NoRoom  func(method string) error
 	// Leave ends the stream in order: calls that have begun are answered, and no others begin.
 	Leave <-chan struct{}
 	// Stopped is closed when the node serves no further streams.
@@ -172,10 +179,9 @@ func (s *server) testify(question uint64) {
 // begin begins calls of one frame, up to the first error.
 func (s *server) begin(frame []*multiplexpb.Call, sessions *sessionTable) (err error) {
 	var writes []*Call
-	calls, now := make([]Call, len(frame)), time.Now()
-	for i := range calls {
-		c := &calls[i]
-		*c = Call{Call: frame[i], server: s, received: now}
+	now := time.Now()
+	for _, sent := range frame {
+		c := &Call{Call: sent, server: s, received: now} // in one array, a slow call would keep all requests
 		if c.Session, err = sessions.of(c.Call); err != nil {
 			break
 		}
@@ -214,6 +220,10 @@ func (s *server) admit(c *Call) error {
 	}
 	s.open[c.GetId()] = c
 	s.running.Add(1)
+	if s.Write == nil { // the service charges no headers, and nothing before it knows the caller
+		c.charge = int64(proto.Size(c.Call))
+		s.Account.Add(overload.Unread, c.charge)
+	}
 	return nil
 }
 
@@ -281,10 +291,25 @@ func sizeOf(a *multiplexpb.Answer) int { return len(a.GetResponse()) + len(a.Get
 
 // answer is called with mu held. flush must follow.
 func (s *server) answer(c *Call, a *multiplexpb.Answer) {
+	s.Account.Add(overload.Unread, -c.charge)
+	a = s.charged(c.GetMethod(), a)
 	a.Id = c.GetId()
-	s.Queued(int64(sizeOf(a)))
 	s.answers = append(s.answers, a)
 	delete(s.open, a.Id)
+}
+
+// charged returns the answer to send, which is charged until it leaves.
+func (s *server) charged(method string, a *multiplexpb.Answer) *multiplexpb.Answer {
+	if size := int64(sizeOf(a)); size > overload.Allowance {
+		if s.Account.Take(overload.Unsent, size) {
+			return a
+		}
+		if err := s.NoRoom(method); err != nil {
+			a = AnswerOf(nil, err)
+		}
+	}
+	s.Account.Add(overload.Unsent, int64(sizeOf(a)))
+	return a
 }
 
 // flush sends what waits, unless another goroutine does. It is called with mu held, and releases it meanwhile.
@@ -308,7 +333,7 @@ func (s *server) flush() {
 			s.answers = nil
 		}
 		s.mu.Unlock()
-		s.Queued(-int64(size))
+		s.Account.Add(overload.Unsent, -int64(size))
 		s.send(frame)
 		s.mu.Lock()
 	}
