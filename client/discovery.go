@@ -200,6 +200,7 @@ func (n *endpoint) status(ctx context.Context) *pb.StatusResponse {
 		return nil
 	}
 	n.all.statusTimes.Add(n.address, asked)
+	n.all.shared.Follow(n.conn.link().ClientConn, status.GetNodeId())
 	return status
 }
 

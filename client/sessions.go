@@ -28,9 +28,10 @@ func (s *Sessions) Signal(ctx context.Context, signal *pb.SignalRequest) (*pb.Si
 // Presence says with how many devices up to [tidemark.MaxPresenceUsers] users are online. It leaves out those whose
 // timeline presence/USER the caller may not read.
 func (s *Sessions) Presence(ctx context.Context, users ...string) (*pb.GetPresenceResponse, error) {
-	return do(ctx, s.c, call{name: "GetPresence"},
+	request := &pb.GetPresenceRequest{Users: users}
+	return do(ctx, s.c, call{name: "GetPresence", request: request},
 		func(ctx context.Context, node *endpoint) (*pb.GetPresenceResponse, error) {
-			return node.sessions.GetPresence(ctx, &pb.GetPresenceRequest{Users: users})
+			return node.sessions.GetPresence(ctx, request)
 		})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
@@ -40,8 +41,8 @@ type Client struct {
 	// A gateway has a tokenKey, and any other client has credentials.
 	tokenKey    any
 	credentials Credentials
-	// opens says that streams are worth opening. An SDK waits for a call that succeeds with its own credentials: a node
-	// records each stream that it refuses.
+	// opens says that streams are worth opening. An SDK waits for a call that succeeds with no more than a stream has:
+	// a node records each stream that it refuses.
 	opens   atomic.Bool
 	ctx     context.Context
 	stop    context.CancelFunc
@@ -111,7 +112,7 @@ func (c *Client) Intercept(
 		return errNoReads
 	case err == ErrNotBegun:
 		err = invoke(ctx, method, request, reply, conn, callOptions...)
-		if err == nil && !c.opens.Load() && c.credentials.AreOwn(ctx) && addsNothing(conn, c.credentials.PerCall()) {
+		if err == nil && !c.opens.Load() && c.isLikeStream(ctx, conn) {
 			c.opens.Store(true)
 		}
 		return err
@@ -124,6 +125,13 @@ func (c *Client) Intercept(
 		return errUndecodable
 	}
 	return nil
+}
+
+// isLikeStream reports whether a gRPC call of an SDK signs in as a stream would. Any header could be its credential.
+func (c *Client) isLikeStream(ctx context.Context, conn *grpc.ClientConn) bool {
+	headers, _ := metadata.FromOutgoingContext(ctx)
+	return c.credentials.AreOwn(ctx) && new(call).takeHeaders(headers, true) &&
+		addsNothing(conn, c.credentials.PerCall())
 }
 
 // carries reports whether a call is for a stream. The calls of operators ask for the state of one node or connection.
@@ -209,6 +217,17 @@ func (c *Client) Leads(conn *grpc.ClientConn) bool {
 	return s != nil && s.leads.Load()
 }
 
+// Follow closes the stream of a connection unless it leads to the node that has just answered a gRPC call there. A
+// proxy that chooses a node for each call would otherwise hide that the stream's node does not serve.
+func (c *Client) Follow(conn *grpc.ClientConn, nodeID string) {
+	c.mu.Lock()
+	s := c.streams[conn]
+	c.mu.Unlock()
+	if s != nil && s.node != "" && !strings.HasPrefix(s.node, nodeID+" ") {
+		s.close()
+	}
+}
+
 // InUse reports whether the client opens streams.
 func (c *Client) InUse() bool { return c.opens.Load() }
 
@@ -226,15 +245,17 @@ func (c *Client) streamOf(conn *grpc.ClientConn) *stream {
 
 // keep runs one stream, and forgets the connection a while after its end.
 func (c *Client) keep(conn *grpc.ClientConn) {
-	rest := reopenPause
-	switch status.Code(c.run(conn)) {
+	err := c.run(conn)
+	c.set(conn, nil)
+	switch status.Code(err) {
 	case codes.Unimplemented, codes.PermissionDenied, codes.ResourceExhausted:
-		rest = refusedPause
+		refused, cancel := context.WithTimeout(c.ctx, refusedPause)
+		conn.WaitForStateChange(refused, connectivity.Ready) // the node may come back upgraded
+		cancel()
 	case codes.Unauthenticated:
 		c.opens.Store(c.isGateway())
 	}
-	c.set(conn, nil)
-	pause.For(c.ctx, rest)
+	pause.For(c.ctx, reopenPause)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.streams, conn)
@@ -257,13 +278,18 @@ func (c *Client) run(conn *grpc.ClientConn) error {
 		return err
 	}
 	s := &stream{
-		upstream: upstream, confirms: first.GetView() != nil, wake: make(chan struct{}, 1),
+		upstream: upstream, stop: cancel, confirms: first.GetView() != nil, node: first.GetView().GetNode(),
 		sessions: sessionNumbers{most: limitsOf(c.isGateway())}, queue: queue{atOnce: !c.isGateway()},
-		sent: map[uint64]*call{}, aloneAt: map[shape]time.Time{},
+		wake: make(chan struct{}, 1), sent: map[uint64]*call{}, aloneAt: map[shape]time.Time{},
 		questions: questions{roundTrip: min(time.Since(began), maxFirstRoundTrip)},
 	}
 	s.noteRole(first.GetRole(), time.Now())
 	c.running.Go(func() { s.send(ctx) })
+	c.running.Go(func() { // after a GOAWAY, gRPC leaves a stream on the former connection
+		if conn.WaitForStateChange(ctx, connectivity.Ready) {
+			s.close()
+		}
+	})
 	c.set(conn, s)
 	return s.receive()
 }

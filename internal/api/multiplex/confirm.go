@@ -101,7 +101,7 @@ func (r *round) ask() {
 		switch earlier := w.questions.plantedEarlier(); {
 		case earlier != nil:
 			r.add(testimony{w, earlier})
-		case w.ended || len(w.questions.rounds) >= maxCalls:
+		case w.closed || len(w.questions.rounds) >= maxCalls:
 			r.add(testimony{witness: w})
 		default:
 			w.questions.rounds = append(w.questions.rounds, askingRound{r, w.questions.sent + 1})

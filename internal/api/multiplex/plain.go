@@ -5,6 +5,8 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/encoding"
+
+	"tidemark"
 )
 
 // This file tells whether gRPC would do more with a call than a stream does. Such a call must go the usual way.
@@ -17,7 +19,8 @@ func codecOf(options []grpc.CallOption) (codec encoding.CodecV2, known bool) {
 		switch option := option.(type) {
 		case grpc.StaticMethodCallOption:
 		case grpc.MaxRecvMsgSizeCallOption:
-			known = known && option.MaxRecvMsgSize >= maxResponseBytes
+			// A frame beyond it would end the stream for all calls.
+			known = known && option.MaxRecvMsgSize >= tidemark.MaxPageBytes+2*frameBytes
 		case grpc.ForceCodecV2CallOption:
 			codec = option.CodecV2
 		default:

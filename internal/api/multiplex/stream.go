@@ -21,8 +21,11 @@ import (
 // stream is the client's end of one stream.
 type stream struct {
 	upstream multiplexpb.MultiplexService_MultiplexClient
-	// confirms says that the node has announced questions, unconfirmed reads and traces.
+	// stop ends upstream.
+	stop context.CancelFunc
+	// confirms says that the node has announced questions, unconfirmed reads and traces. node is its name in views.
 	confirms bool
+	node     string
 	wake     chan struct{}
 	// sessions belongs to the sender, and lastView to the receiver.
 	sessions sessionNumbers
@@ -44,7 +47,8 @@ type stream struct {
 	aloneAt map[shape]time.Time
 	// watcher is not nil while watch is due.
 	watcher *time.Timer
-	ended   bool
+	// closed says that no further call or question leaves.
+	closed bool
 }
 
 // do returns the outcome of a call.
@@ -111,22 +115,27 @@ func (s *stream) cancel(c *call) {
 	if s.sent[c.Id] != nil {
 		s.cancelled = append(s.cancelled, c.Id)
 		signal(s.wake)
+		s.stopIfIdle()
 	}
 }
 
-// change changes the queue, and wakes the sender if the next frame is then due earlier. It reports false after the end.
+// change changes the queue, unless the stream is closed. It reports whether it did.
 func (s *stream) change(how func(*queue)) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.ended {
-		return false
+	if !s.closed {
+		s.changeLocked(how)
 	}
+	return !s.closed
+}
+
+// changeLocked wakes the sender if a change makes the next frame due earlier.
+func (s *stream) changeLocked(how func(*queue)) {
 	before, waited := s.queue.due(len(s.sent))
 	how(&s.queue)
 	if after, waits := s.queue.due(len(s.sent)); waits && (!waited || after.Before(before)) {
 		signal(s.wake)
 	}
-	return true
 }
 
 // send sends frames until ctx ends. The receiver learns why that fails.
@@ -220,7 +229,8 @@ func (s *stream) receive() error {
 			return err
 		}
 		now := time.Now()
-		s.change(func(q *queue) {
+		s.mu.Lock()
+		s.changeLocked(func(q *queue) {
 			s.noteRole(frame.GetRole(), now)
 			if s.questions.answer(s, frame.GetQuestion(), frame.GetView(), now) {
 				signal(s.wake)
@@ -234,6 +244,8 @@ func (s *stream) receive() error {
 				}
 			}
 		})
+		s.stopIfIdle()
+		s.mu.Unlock()
 		answered.deliver()
 	}
 }
@@ -253,7 +265,35 @@ func (s *stream) outcomeOf(c *call, answer *multiplexpb.Answer) outcome {
 	return outcome{c, answer.GetResponse(), ErrorOf(answer), answer.GetUnconfirmed(), s.lastView}
 }
 
+// close has all further calls go the usual way. The stream ends once nobody waits for a call that it has sent.
+func (s *stream) close() {
+	var unsent outcomes
+	defer unsent.deliver()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.closed = true
+	s.questions.answer(s, math.MaxUint64, nil, time.Now())
+	for _, c := range s.queue.takeAll() {
+		unsent.add(outcome{of: c, err: ErrNotBegun})
+	}
+	s.stopIfIdle()
+}
+
+// stopIfIdle is called with mu held.
+func (s *stream) stopIfIdle() {
+	if !s.closed {
+		return
+	}
+	for _, c := range s.sent {
+		if !c.ended && (c.ctx == nil || c.ctx.Err() == nil) {
+			return
+		}
+	}
+	s.stop()
+}
+
 func (s *stream) end(why error) {
+	s.close()
 	// The stream's own reason is left out: the SDK would conclude from it that a call was not applied.
 	ofSent := status.Errorf(codes.Unavailable, "the shared stream has ended: %s", status.Convert(why).Message())
 	if why == io.EOF {
@@ -263,13 +303,8 @@ func (s *stream) end(why error) {
 	defer ended.deliver()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.ended = true
-	s.questions.answer(s, math.MaxUint64, nil, time.Now())
 	for _, c := range s.sent {
 		ended.add(outcome{of: c, err: ofSent})
-	}
-	for _, c := range s.queue.takeAll() {
-		ended.add(outcome{of: c, err: ErrNotBegun})
 	}
 	s.sent = nil
 }

@@ -1,6 +1,7 @@
 package multiplex
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -73,17 +74,21 @@ func (s *stream) watchSoon() {
 
 // watch ends the writes that their routes give up. The sender cannot: a silent node may block it.
 func (s *stream) watch() {
+	// A route takes a lock of the SDK, under which that asks for the state of streams. So mu must be free meanwhile.
+	now, givenUp := time.Now(), map[*call]bool{}
+	for _, c := range s.openWrites() {
+		givenUp[c] = c.route.GivesUp(now.Sub(c.began))
+	}
 	var ended outcomes
 	defer ended.deliver()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.watcher = nil
-	now := time.Now()
 	giveUp := func(c *call, err error) bool {
-		if c.route == nil || c.ended {
+		if !c.isOpenWrite() {
 			return false
 		}
-		if !c.route.GivesUp(now.Sub(c.began)) {
+		if !givenUp[c] {
 			s.watchSoon()
 			return false
 		}
@@ -99,4 +104,15 @@ func (s *stream) watch() {
 	unsent := func(c *call) bool { return giveUp(c, ErrNotBegun) }
 	s.queue.ready = slices.DeleteFunc(s.queue.ready, unsent)
 	s.queue.patient = slices.DeleteFunc(s.queue.patient, unsent)
+	s.stopIfIdle()
 }
+
+func (s *stream) openWrites() []*call {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	calls := slices.AppendSeq(slices.Concat(s.queue.ready, s.queue.patient), maps.Values(s.sent))
+	return slices.DeleteFunc(calls, func(c *call) bool { return !c.isOpenWrite() })
+}
+
+// isOpenWrite reports whether a call is a Write without an outcome. The caller holds the stream's mu.
+func (c *call) isOpenWrite() bool { return c.route != nil && !c.ended }

@@ -21,9 +21,10 @@ import (
 //
 // Why R covers a write W that was acknowledged before the read began: a leader of some term t committed W. If t ≤ T,
 // the proof in index.go applies unchanged, because step 2 follows the beginning of the read. Suppose that t > T, and
-// take the first leader after T. A majority M had voted for it, in a term above T, before the read began. Its log has
-// every entry that was committed in T, and the leader of T appends a configuration only when the previous one is
-// committed. So M is a majority of the configuration in a, or of the one before. These differ by at most one voter,
+// take the earliest election that a node has won in a term above T. A majority M had voted in it before the read began.
+// The winner's log has every entry that is committed in T, and none of a later term. The leader of T appends a
+// configuration only when the previous one is committed, and Raft may send it a moment before it reports it. So M is a
+// majority of the configuration in a, or of the one before or after. Each differs from that in a by at most one voter,
 // and M therefore shares a voter with the majority of c. That voter was in term T after the read began: by step 4 if it
 // is the leader, and by b otherwise. Terms never decrease, which is a contradiction. No step uses a clock, or needs the
 // voters to answer after the leader.
@@ -79,6 +80,7 @@ func (r *Reads) nameOf(id string) string {
 	return voterName(id, incarnation)
 }
 
+// voterName begins with the id and a space, by which a client recognizes the node of a status.
 func voterName(id, incarnation string) string { return id + " " + incarnation }
 
 // View returns this node's answer to the question of a client.
