@@ -111,9 +111,10 @@
 //
 // # Consistency
 //
-// By default a read is [Linearizable]: it shows every write that was acknowledged before. [Session]
-// reads are cheaper and show at least what this client has written and read. Pass the consistency
-// to a read, or set a default with [WithConsistency].
+// By default a read is [Linearizable]: it shows every write that was acknowledged before. It goes to
+// the leader while that has room. [Session] reads are spread over the endpoints, and show at least
+// what this client has written and read. Pass the consistency to a read, or set a default with
+// [WithConsistency].
 //
 // # After a restore
 //

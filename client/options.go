@@ -119,8 +119,9 @@ func WithConsistency(consistency Consistency) Option {
 }
 
 // WithoutDiscovery restricts the client to the given endpoints, for writes too. By default it sends
-// appends directly to the leader, and turns to other members if none of the endpoints works. Use it
-// behind a proxy: a client that cannot reach the nodes directly otherwise tries each node's address once in vain.
+// writes and linearizable reads directly to the leader, asks other members to confirm those reads, and
+// turns to other members if none of the endpoints works. Use it behind a proxy: a client that cannot
+// reach the nodes directly otherwise tries their addresses in vain.
 func WithoutDiscovery() Option {
 	return func(o *options) { o.discovery = false }
 }

@@ -59,7 +59,7 @@ func DefaultLimits() Limits {
 	return Limits{
 		// Each waiting call holds a goroutine and some buffers, about 20 KiB: 160 MiB.
 		MaxCalls: 8192,
-		// A frontend process needs one; each may hold StreamBytes.
+		// A frontend process needs one for its appends, which may hold StreamBytes. Shared streams do not count.
 		MaxStreams: 1024,
 		MaxBytes:   overload.DefaultBudget / 4,
 		// More would add delay and no throughput: entries and rounds are large by then.
