@@ -19,7 +19,7 @@ import (
 var ReadParameters = map[string]string{
 	"consistency":          "linearizable, which is the default, or local.",
 	"position":             "A position from an earlier answer, in base64. The read shows everything up to it.",
-	"max_staleness_millis": "With consistency=local: how long ago the node may last have heard from a leader.",
+	"max_staleness_millis": "With consistency=local: how old the data of the node may be.",
 }
 
 // SessionParameters are the parameters of event streams that only Options.Events takes, with their descriptions.

@@ -27,7 +27,7 @@ func (f *ConsistencyFlags) Register(cmd *cobra.Command) {
 		"consistency of the read: linearizable, session (needs --position) or local")
 	flags.StringVar(&f.position, "position", "", "`position` of an earlier reply, for --consistency session")
 	flags.DurationVar(&f.maxStaleness, "max-staleness", 0,
-		"for --consistency local: longest time since the node heard from a leader; 0 for no limit")
+		"for --consistency local: how old the data of the node may be; 0 for no limit")
 	kit.Complete(cmd, "consistency", "linearizable", "session", "local")
 }
 
