@@ -46,7 +46,8 @@ func (r *release) writePackage(dir, format, binary string, p platform) (string, 
 		return "", err
 	}
 	info := nfpm.WithDefaults(&nfpm.Info{
-		Name: "tidemark", Version: r.version, VersionSchema: "none", Release: "1", Platform: p.os(), Arch: p.arch(),
+		Name: "tidemark", Version: r.version, VersionSchema: "none", Release: r.revision(),
+		Platform: p.os(), Arch: p.arch(),
 		Description: "A replicated timeline database for instant messaging", Section: "database",
 		Maintainer: "The Tidemark authors", License: "Apache-2.0", MTime: r.time,
 		Overridables: nfpm.Overridables{
