@@ -91,7 +91,7 @@ func TestTwoBuildsAreIdentical(t *testing.T) {
 	defer syscall.Umask(syscall.Umask(0o077))
 	second := written(t, open(t, checkOut(t, head)), checksumsName)
 	a, b := must(os.ReadFile(first)), must(os.ReadFile(second))
-	if t.Logf("\n%s", a); !bytes.Equal(a, b) || bytes.Count(a, []byte("\n")) != 6 {
+	if t.Logf("\n%s", a); !bytes.Equal(a, b) || bytes.Count(a, []byte("\n")) != 7 {
 		t.Errorf("the second build has\n%s", b)
 	}
 	check := exec.Command("sha256sum", "--check", checksumsName)
