@@ -11,7 +11,7 @@ import (
 
 // Messages yields the messages of a timeline, page by page. A forward read yields them in ascending
 // order of SeqID; a backward read ([Newest], [Before] or [Backward]) in descending order. It ends
-// at the end of the timeline, or at [To] or [ToTime]. [Client.Follow] continues with new messages.
+// at the end of the timeline, or at [To], [ToID] or [ToTime]. [Client.Follow] continues with new messages.
 //
 //	for message, err := range c.Messages(ctx, "conv/42", client.Newest(50)) {
 //		if err != nil {
@@ -21,8 +21,8 @@ import (
 //	}
 //
 // An error, such as [tidemark.ErrTimelineNotFound], ends the sequence. The consistency applies to
-// the first page; each later page shows at least as much as the one before it. [AckPrevious] is not
-// allowed.
+// the first page; each later page shows at least as much as the one before it. [AckPrevious] and
+// [Around] are not allowed.
 func (c *Client) Messages(
 	ctx context.Context, timeline tidemark.TimelineID, opts ...ReadOption,
 ) iter.Seq2[Message, error] {
@@ -34,6 +34,10 @@ func (c *Client) Messages(
 		}
 		if o.request.Ack != nil {
 			yield(Message{}, tidemark.Invalid("ack", "is allowed with Read, not with Messages"))
+			return
+		}
+		if _, around := o.request.Start.(*pb.ReadRequest_AroundMessageId); around {
+			yield(Message{}, tidemark.Invalid("around_message_id", "is allowed with Read, not with Messages"))
 			return
 		}
 		walk := walk{c: c, options: o, request: o.requestFor(c, timeline), left: o.limit}

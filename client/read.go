@@ -82,6 +82,12 @@ func MessagesOnly() ReadOption {
 	return readOption(func(o *readOptions) { o.request.MessagesOnly = true })
 }
 
+// WithoutRedacted leaves out redacted messages, so that they do not count against the [Limit]. A page may end early:
+// see [Page.Next].
+func WithoutRedacted() ReadOption {
+	return readOption(func(o *readOptions) { o.request.WithoutRedacted = true })
+}
+
 // SentBy reads only the entries of a user, or of one device if sender has the form user#device. A page may end early:
 // see [Page.Next].
 func SentBy(sender string) ReadOption {
@@ -91,7 +97,8 @@ func SentBy(sender string) ReadOption {
 	})
 }
 
-// Backward reads towards older messages. Combine it with [From] or [FromTime].
+// Backward reads towards older messages. Combine it with [From], [FromID] or [FromTime]. Without a start, a
+// backward read by [FromClientTime] begins with the newest message.
 func Backward() ReadOption {
 	return readOption(func(o *readOptions) { o.request.Direction = pb.Direction_DIRECTION_BACKWARD })
 }
@@ -157,6 +164,9 @@ type Page struct {
 	// If it is 0 with More, go on [From] the SeqID after the last of Messages, or backward from the one before the
 	// first. [Client.Messages] does all this.
 	Next tidemark.SeqID
+	// Older is set by a read with [Around]. The page before starts [From] this SeqID and goes [Backward]. It is 0 if
+	// there is nothing older.
+	Older tidemark.SeqID
 }
 
 // Read returns one page of a timeline. Its error wraps [tidemark.ErrTimelineNotFound] if the
@@ -171,11 +181,14 @@ func (c *Client) Read(ctx context.Context, timeline tidemark.TimelineID, opts ..
 
 func (defaults *options) forRead(opts []ReadOption) readOptions {
 	o := readOptions{
-		request:     &pb.ReadRequest{Start: startAt(1), Direction: pb.Direction_DIRECTION_FORWARD},
+		request:     &pb.ReadRequest{Direction: pb.Direction_DIRECTION_FORWARD},
 		consistency: defaults.consistency,
 	}
 	for _, option := range opts {
 		option.applyRead(&o)
+	}
+	if o.request.Start == nil && !o.selectsByClientTime() {
+		o.request.Start = startAt(1)
 	}
 	return o
 }
@@ -215,6 +228,10 @@ func checkUint32(field string, n int) error {
 
 func (o *readOptions) backward() bool {
 	return o.request.GetDirection() == pb.Direction_DIRECTION_BACKWARD
+}
+
+func (o *readOptions) selectsByClientTime() bool {
+	return o.request.GetFromClientTime() != nil || o.request.GetToClientTime() != nil
 }
 
 // requestFor returns a new request, which the caller may change.
@@ -261,6 +278,7 @@ func (c *Client) read(ctx context.Context, request *pb.ReadRequest) (*Page, erro
 			Staleness:      stalenessOf(reply.GetStalenessMillis()),
 			Endpoint:       node.address,
 			Next:           tidemark.SeqID(reply.GetNextSeqId()),
+			Older:          tidemark.SeqID(reply.GetOlderSeqId()),
 		}, nil
 	})
 }

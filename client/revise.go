@@ -93,12 +93,24 @@ func ofEdit(set func(*pb.RevisedContent)) ReviseOption {
 func (c *Client) Revise(
 	ctx context.Context, timeline tidemark.TimelineID, seq tidemark.SeqID, content Content, opts ...ReviseOption,
 ) (ReviseResult, error) {
+	request := &pb.ReviseRequest{Timeline: string(timeline), SeqId: uint64(seq), Change: content.change()}
+	return c.revise(ctx, request, opts)
+}
+
+// ReviseByID is [Client.Revise] for the message with an id.
+func (c *Client) ReviseByID(
+	ctx context.Context, timeline tidemark.TimelineID, id tidemark.MessageID, content Content, opts ...ReviseOption,
+) (ReviseResult, error) {
+	request := &pb.ReviseRequest{Timeline: string(timeline), TargetMessageId: string(id), Change: content.change()}
+	return c.revise(ctx, request, opts)
+}
+
+func (content Content) change() *pb.ReviseRequest_Content {
 	edit := &pb.RevisedContent{Payload: content.Payload, Attributes: content.Attributes}
 	if content.Type != "" {
 		edit.Type = &content.Type
 	}
-	change := &pb.ReviseRequest_Content{Content: edit}
-	return c.revise(ctx, &pb.ReviseRequest{Timeline: string(timeline), SeqId: uint64(seq), Change: change}, opts)
+	return &pb.ReviseRequest_Content{Content: edit}
 }
 
 // Redact removes the content of the message for good: type, payload and attributes of all its
@@ -110,6 +122,15 @@ func (c *Client) Redact(
 ) (ReviseResult, error) {
 	change := &pb.ReviseRequest_Redact{Redact: true}
 	return c.revise(ctx, &pb.ReviseRequest{Timeline: string(timeline), SeqId: uint64(seq), Change: change}, opts)
+}
+
+// RedactByID is [Client.Redact] for the message with an id.
+func (c *Client) RedactByID(
+	ctx context.Context, timeline tidemark.TimelineID, id tidemark.MessageID, opts ...ReviseOption,
+) (ReviseResult, error) {
+	request := &pb.ReviseRequest{Timeline: string(timeline), TargetMessageId: string(id)}
+	request.Change = &pb.ReviseRequest_Redact{Redact: true}
+	return c.revise(ctx, request, opts)
 }
 
 func (c *Client) revise(ctx context.Context, request *pb.ReviseRequest, opts []ReviseOption) (ReviseResult, error) {

@@ -70,7 +70,8 @@ func WithSummaries() ReadOption {
 // filters reports whether the pages have gaps.
 func (o *readOptions) filters() bool {
 	return len(o.request.GetTags()) > 0 || o.request.GetWithoutReactions() || o.request.GetWithoutReplies() ||
-		o.request.GetWithoutExpired() || o.request.GetMessagesOnly() || o.request.GetSender() != ""
+		o.request.GetWithoutExpired() || o.request.GetMessagesOnly() || o.request.GetSender() != "" ||
+		o.request.GetWithoutRedacted() || o.selectsByClientTime()
 }
 
 // TagQuery asks for the counts of up to 100 tags, and the summaries of up to 100 messages.

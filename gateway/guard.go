@@ -142,6 +142,11 @@ func (g *guard) judgeOne(ctx context.Context, user string, w *write, refused *re
 			"must be whole, because this gateway has a backend check it: give all of it and set replace")
 		return nil
 	}
+	if g.backend != nil && !w.recall && w.edit.GetTargetMessageId() != "" {
+		w.refusal = tidemark.Invalid("target_message_id",
+			"must not be given, because this gateway has a backend check the edit: give seq_id")
+		return nil
+	}
 	if refused == nil {
 		if refused = g.backend.judge(ctx, user, w); refused == nil {
 			return nil

@@ -128,10 +128,6 @@ func (s sight) Read(r query.Range) (query.Page, error) {
 	if err != nil {
 		return query.Page{}, err
 	}
-	seq, direction, err := v.start(&h, &r)
-	if err != nil {
-		return query.Page{}, err
-	}
 	page := query.Page{Head: h}
 	if r.Reader != "" {
 		cursor, err := v.cursorOrNone(&h, r.Reader)
@@ -140,11 +136,21 @@ func (s sight) Read(r query.Range) (query.Page, error) {
 		}
 		page.Floor = cursor.Floor
 	}
+	if r.NamesID() {
+		if err := v.resolveIDs(&page, &r); err != nil {
+			return query.Page{}, err
+		}
+	}
 	if r.Memory != nil {
 		page.Messages, v.piece = r.Memory.Messages[:0], r.Memory.Bytes[:0]
 		defer v.giveBack(r.Memory, &page)
 	}
-	if err = v.fill(&page, seq, direction, &r); err == nil && r.Count {
+	if r.Start == query.StartAround {
+		err = v.fillAround(&page, &r)
+	} else {
+		err = v.fill(&page, &r)
+	}
+	if err == nil && r.Count {
 		err = v.countOthers(&page.Head)
 	}
 	if err != nil {
@@ -155,7 +161,11 @@ func (s sight) Read(r query.Range) (query.Page, error) {
 }
 
 // fill reads the entries of a page that has its head and its floor.
-func (v *view) fill(page *query.Page, start tidemark.SeqID, direction query.Direction, r *query.Range) error {
+func (v *view) fill(page *query.Page, r *query.Range) error {
+	start, direction, err := v.start(&page.Head, r)
+	if err != nil {
+		return err
+	}
 	within, err := v.bounds(page, direction, r)
 	if direction == query.Forward {
 		start = max(start, within.first)
@@ -165,7 +175,7 @@ func (v *view) fill(page *query.Page, start tidemark.SeqID, direction query.Dire
 	switch {
 	case err != nil:
 		return err
-	case r.Tags != nil || r.MessagesOnly || r.Sender != "":
+	case r.Selects():
 		return v.readSelected(page, start, within, direction, r)
 	case direction == query.Forward:
 		return v.readForward(page, start, within.last, r)
@@ -181,6 +191,8 @@ func (v *view) bounds(page *query.Page, direction query.Direction, r *query.Rang
 	switch {
 	case r.ToTime == nil && end == 0:
 		return within, nil
+	case r.ExcludeToID:
+		end = stepped(end, direction, -1)
 	case r.ToTime != nil && direction == query.Forward:
 		end, err = v.firstAt(h, func(t tidemark.Time) bool { return t > *r.ToTime })
 		end--
@@ -207,6 +219,11 @@ func (v *view) giveBack(m *query.PageMemory, page *query.Page) {
 func (v *view) start(h *tidemark.Head, r *query.Range) (tidemark.SeqID, query.Direction, error) {
 	switch r.Start {
 	case query.StartSeq:
+		return r.Seq, r.Direction, nil
+	case query.StartID:
+		if r.ExcludeID {
+			return stepped(r.Seq, r.Direction, 1), r.Direction, nil
+		}
 		return r.Seq, r.Direction, nil
 	case query.StartBefore:
 		return max(r.Seq, 1) - 1, query.Backward, nil

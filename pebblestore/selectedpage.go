@@ -30,7 +30,7 @@ type pager struct {
 func (v *view) readSelected(
 	page *query.Page, start tidemark.SeqID, within interval, direction query.Direction, r *query.Range,
 ) (err error) {
-	if direction == query.Backward && r.Tags == nil && r.Sender == "" {
+	if direction == query.Backward && r.Tags == nil && r.Sender == "" && r.ClientTimes == nil {
 		if done, err := v.readPlainHistory(page, start, within.first, r); done || err != nil {
 			return err
 		}
@@ -151,7 +151,7 @@ func (p *pager) add(seq tidemark.SeqID) (full bool, err error) {
 	var previous tidemark.Digest
 	if err == nil && p.options.WithPreviousDigests {
 		previous, err = v.digestBefore(&page.Head, seq)
-		p.size += 2 + len(previous)
+		p.size += previousDigestBytes
 	}
 	if err != nil && p.dropped > 0 && v.shortens(err) { // even an empty page has made progress
 		return true, nil
@@ -167,6 +167,9 @@ func (p *pager) add(seq tidemark.SeqID) (full bool, err error) {
 	}
 	return false, nil
 }
+
+// previousDigestBytes is what one of Page.PreviousDigests takes in an answer.
+const previousDigestBytes = 2 + len(tidemark.Digest{})
 
 // summaryBytes returns an upper bound of what a summary takes in an answer.
 func summaryBytes(s *tidemark.MessageSummary) int {

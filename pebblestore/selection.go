@@ -22,6 +22,8 @@ type selection struct {
 	sent []*seriesWalk
 	// revisions has the revision entries, if they are to be left out.
 	revisions *seriesWalk
+	// redacted has the redacted messages, if they are to be left out.
+	redacted *seriesWalk
 	// passed counts the turns since the last candidate or leap.
 	passed int
 	selectionFeatures
@@ -60,6 +62,10 @@ func (s *selection) begin(page *query.Page) (err error) {
 	case s.sent == nil && r.MessagesOnly:
 		s.revisions = s.walkKeyed(revisions)
 	}
+	if r.WithoutRedacted {
+		key := appendMarkKey(nil, tableRedacted, page.Head.Number, everyone, markEntries, 0)
+		s.redacted = &seriesWalk{course: &s.course, key: key}
+	}
 	return s.onSelect(page)
 }
 
@@ -84,7 +90,9 @@ func (s *selection) addSent(user string) {
 }
 
 // hasGaps reports whether the selection may leave entries out.
-func (s *selection) hasGaps() bool { return len(s.options.Tags) > 0 || s.needsClasses() }
+func (s *selection) hasGaps() bool {
+	return len(s.options.Tags) > 0 || s.needsClasses() || s.WithoutRedacted || s.ClientTimes != nil
+}
 
 func (s *selection) needsClasses() bool {
 	return s.options.WithoutReactions || s.options.WithoutReplies || s.options.WithoutExpired || s.Sender != ""
@@ -99,6 +107,9 @@ func (s *selection) pass(seq tidemark.SeqID) tidemark.SeqID {
 	}
 	if s.revisions != nil && s.revisions.reach(seq) == seq {
 		return s.leap(seq, s.lastRevision)
+	}
+	if s.redacted != nil && s.redacted.reach(seq) == seq {
+		return s.after(seq, 1)
 	}
 	return s.onPass(seq)
 }
@@ -135,6 +146,10 @@ func (s *selection) lastRevision(seq tidemark.SeqID) tidemark.SeqID {
 func (s *selection) wants(m *tidemark.Message, refused bool) bool {
 	switch {
 	case s.Sender != "" && m.Sender != s.Sender && tidemark.UserOf(m.Sender) != s.Sender:
+		return false
+	case s.ClientTimes != nil && !s.ClientTimes.Has(m.ClientTime):
+		return false
+	case s.WithoutRedacted && m.Revises == nil && m.Revision != nil && m.Revision.Redacted:
 		return false
 	case !s.MessagesOnly:
 		return true

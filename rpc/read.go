@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"math"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -20,7 +21,7 @@ func parseRead(req *tidemarkv1.ReadRequest) (r *service.ReadRequest, err error) 
 	r = &service.ReadRequest{Range: query.Range{
 		Timeline: tidemark.TimelineID(req.GetTimeline()), Reader: tidemark.ReaderID(req.GetReader()),
 		Limit: int(req.GetLimit()), MaxBytes: int(req.GetMaxBytes()), Tags: parseTagOptions(req),
-		Sender: req.GetSender(), MessagesOnly: req.GetMessagesOnly(),
+		Sender: req.GetSender(), MessagesOnly: req.GetMessagesOnly(), WithoutRedacted: req.GetWithoutRedacted(),
 	}, ReuseMemory: true, WithoutContent: req.GetWithoutContent()}
 	if ack := req.GetAck(); ack != nil {
 		r.Ack = &fsm.AckItem{Delivered: given(ack.GetDeliveredSeqId()), Read: given(ack.GetReadSeqId())}
@@ -28,10 +29,17 @@ func parseRead(req *tidemarkv1.ReadRequest) (r *service.ReadRequest, err error) 
 	if err := parseStart(req, &r.Range); err != nil {
 		return r, err
 	}
-	// A backward read is a page of history. Tags select by themselves, and digests and envelopes are about the log.
+	// Tags select by themselves, and digests and envelopes are about the log.
+	isHistory := r.Direction == query.Backward || r.Start == query.StartAround
 	needsLog := len(req.GetTags()) > 0 || req.GetWithPreviousDigests() || req.GetWithoutContent()
-	r.MessagesOnly = r.MessagesOnly || (r.Direction == query.Backward && !needsLog)
+	r.MessagesOnly = r.MessagesOnly || (isHistory && !needsLog)
 	if err := parseEnd(req, &r.Range); err != nil {
+		return r, err
+	}
+	if r.Start == query.StartTime { // only now, because parseEnd compares the times as they were given
+		r.Time += excluding(req.GetExcludeFrom(), r.Direction)
+	}
+	if r.ClientTimes, err = parseClientTimes(req, r.Direction); err != nil {
 		return r, err
 	}
 	r.Consistency, err = parseConsistency(req.GetConsistency())
@@ -53,6 +61,10 @@ func parseStart(req *tidemarkv1.ReadRequest, r *query.Range) (err error) {
 	switch start := req.GetStart().(type) {
 	case nil:
 		r.Start, r.Seq = query.StartSeq, 1
+		byClientTime := req.GetFromClientTime() != nil || req.GetToClientTime() != nil
+		if byClientTime && req.GetDirection() == tidemarkv1.Direction_DIRECTION_BACKWARD {
+			r.Start = query.StartNewest
+		}
 	case *tidemarkv1.ReadRequest_FromSeqId:
 		r.Start, r.Seq = query.StartSeq, tidemark.SeqID(start.FromSeqId)
 		err = refuseZero("from_seq_id", start.FromSeqId)
@@ -67,6 +79,15 @@ func parseStart(req *tidemarkv1.ReadRequest, r *query.Range) (err error) {
 	case *tidemarkv1.ReadRequest_FromTime:
 		r.Start = query.StartTime
 		r.Time, err = parseTime("from_time", start.FromTime)
+	case *tidemarkv1.ReadRequest_FromMessageId:
+		r.Start, r.ID, r.ExcludeID = query.StartID, tidemark.MessageID(start.FromMessageId), req.GetExcludeFrom()
+		err = r.ID.Validate("from_message_id")
+	case *tidemarkv1.ReadRequest_AroundMessageId:
+		if req.GetDirection() == tidemarkv1.Direction_DIRECTION_BACKWARD {
+			return tidemark.Invalid("direction", "must not be DIRECTION_BACKWARD with around_message_id")
+		}
+		r.Start, r.ID, r.ExcludeID = query.StartAround, tidemark.MessageID(start.AroundMessageId), req.GetExcludeFrom()
+		err = r.ID.Validate("around_message_id")
 	}
 	if err != nil {
 		return err
@@ -94,37 +115,79 @@ func parseDirection(given, natural tidemarkv1.Direction, backwardOnly string, r 
 	return nil
 }
 
-// parseEnd fills in where a read ends that has its start. It refuses an end behind the start, because the caller has
-// most likely forgotten the direction. An end just behind it is an empty range, as after the last page.
+// parseEnd fills in where a read ends that has its start. The store compares an end with the start if either is an id.
 func parseEnd(req *tidemarkv1.ReadRequest, r *query.Range) error {
-	forward := r.Direction == query.Forward
+	if r.Start == query.StartAround && req.GetEnd() != nil {
+		return tidemark.Invalid("around_message_id", "does not go with to_seq_id, to_time or to_message_id")
+	}
 	switch end := req.GetEnd().(type) {
 	case *tidemarkv1.ReadRequest_ToSeqId:
-		if r.ToSeq = tidemark.SeqID(end.ToSeqId); r.ToSeq == 0 {
+		if r.ToSeq = tidemark.SeqID(end.ToSeqId); r.ToSeq == 0 || r.Start == query.StartID {
 			return refuseZero("to_seq_id", end.ToSeqId)
 		}
-		if r.Start == query.StartSeq && (forward && r.ToSeq < r.Seq-1 || !forward && r.ToSeq-1 > r.Seq) ||
-			r.Start == query.StartBefore && r.ToSeq > r.Seq {
-			return errEndBehindStart("to_seq_id", forward)
-		}
+		return r.CheckEnd("to_seq_id", r.ToSeq)
+	case *tidemarkv1.ReadRequest_ToMessageId:
+		r.ToID, r.ExcludeToID = tidemark.MessageID(end.ToMessageId), req.GetExcludeTo()
+		return r.ToID.Validate("to_message_id")
 	case *tidemarkv1.ReadRequest_ToTime:
 		to, err := parseTime("to_time", end.ToTime)
 		if err != nil {
 			return err
 		}
-		if r.Start == query.StartTime && (forward && to < r.Time || !forward && to > r.Time) {
-			return errEndBehindStart("to_time", forward)
+		if r.Start == query.StartTime && isBehind(to, r.Time, r.Direction) {
+			return query.EndBehindStart("to_time", r.Direction)
 		}
-		r.ToTime = &to
+		r.ToTime = new(to - excluding(req.GetExcludeTo(), r.Direction))
 	}
 	return nil
 }
 
-func errEndBehindStart(field string, forward bool) error {
-	if forward {
-		return tidemark.Invalid(field, "is before the start, and the read goes forward")
+// parseClientTimes returns nil for a read that has no bound by client time.
+func parseClientTimes(req *tidemarkv1.ReadRequest, direction query.Direction) (_ *query.Times, err error) {
+	if req.GetFromClientTime() == nil && req.GetToClientTime() == nil {
+		return nil, nil
 	}
-	return tidemark.Invalid(field, "is after the start, and the read goes backward")
+	// An open side lies beyond all valid times, also after it has moved by excluding.
+	from, to := tidemark.NoTime+1, tidemark.Time(math.MaxInt64)
+	if direction == query.Backward {
+		from, to = to, from
+	}
+	if stamp := req.GetFromClientTime(); stamp != nil {
+		from, err = parseTime("from_client_time", stamp)
+	}
+	if stamp := req.GetToClientTime(); stamp != nil && err == nil {
+		to, err = parseTime("to_client_time", stamp)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if isBehind(to, from, direction) {
+		return nil, query.EndBehindStart("to_client_time", direction)
+	}
+	from += excluding(req.GetExcludeFrom(), direction)
+	to -= excluding(req.GetExcludeTo(), direction)
+	if direction == query.Backward {
+		from, to = to, from
+	}
+	return &query.Times{First: from, Last: to}, nil
+}
+
+func isBehind(end, start tidemark.Time, direction query.Direction) bool {
+	if direction == query.Forward {
+		return end < start
+	}
+	return end > start
+}
+
+// excluding returns the step in a direction by which a bound leaves out its own instant, or 0 if it includes that.
+func excluding(exclude bool, direction query.Direction) tidemark.Time {
+	switch {
+	case !exclude:
+		return 0
+	case direction == query.Forward:
+		return 1
+	}
+	return -1
 }
 
 // toReadResponse encodes the page, and releases it.
@@ -140,6 +203,7 @@ func toReadResponse(page service.Page) *tidemarkv1.ReadResponse {
 		FloorSeqId:      uint64(page.Floor),
 		Summaries:       toSummaries(page.Summaries),
 		NextSeqId:       uint64(page.Next),
+		OlderSeqId:      uint64(page.Older),
 	}
 	for i := range page.PreviousDigests {
 		reply.PreviousDigests = append(reply.PreviousDigests, page.PreviousDigests[i][:])

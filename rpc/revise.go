@@ -24,7 +24,13 @@ func (s *Server) Revise(ctx context.Context, req *tidemarkv1.ReviseRequest) (*ti
 		}
 	}
 	parse := func(req *tidemarkv1.ReviseRequest) (*fsm.Revise, error) { return parseRevise(req, whole) }
-	return write(ctx, s, req, parse, (*service.Service).Revise, toReviseResponse, (*leaderConnection).Revise)
+	do := (*service.Service).Revise
+	if target := tidemark.MessageID(req.GetTargetMessageId()); target != "" {
+		do = func(s *service.Service, ctx context.Context, c *fsm.Revise) (service.Written[fsm.ReviseResult], error) {
+			return s.ReviseByID(ctx, target, c)
+		}
+	}
+	return write(ctx, s, req, parse, do, toReviseResponse, (*leaderConnection).Revise)
 }
 
 // editsWhole reports whether the headers of a call say that its edit has the whole content. A gateway of 0.6 forwards

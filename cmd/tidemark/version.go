@@ -1,48 +1,25 @@
 package main
 
-import (
-	"cmp"
-	_ "embed"
-	"runtime/debug"
-	"strings"
-)
+import "runtime/debug"
 
-// versionFile has the version of the product. `make dist` and `make release` read the same file, and a test in
-// internal/repo/lint holds the SDKs, the chart and the manual to it.
-//
-//go:embed VERSION
-var versionFile string
+// unknownVersion is the version of a binary that neither the linker nor the go command has given one.
+const unknownVersion = "unknown"
 
-// commit is set by the linker in the builds of package recipe.
-var commit string
+// version is set by the linker.
+var version = unknownVersion
 
-// ownVersion returns the version of the product. If the build knows its commit, that follows as build metadata, as in
-// 1.2.3+1a2b3c4, so that operators can tell two builds of one version apart.
+// ownVersion returns the linker's version, or else that of the module, which `go install` and `go tool` record.
 func ownVersion() string {
-	version := strings.TrimSpace(versionFile)
-	built := commit
-	if info, ok := debug.ReadBuildInfo(); ok {
-		built = cmp.Or(built, recordedCommit(info.Settings))
-	}
-	if built == "" {
+	info, ok := debug.ReadBuildInfo()
+	if version != unknownVersion || !ok {
 		return version
 	}
-	return version + "+" + built
-}
-
-// recordedCommit returns the commit that `go build` records in a clone, in the form of package recipe.
-func recordedCommit(settings []debug.BuildSetting) string {
-	var hash, dirty string
-	for _, s := range settings {
-		switch {
-		case s.Key == "vcs.revision":
-			hash = s.Value[:min(7, len(s.Value))]
-		case s.Key == "vcs.modified" && s.Value == "true":
-			dirty = "-dirty"
-		}
+	module := &info.Main
+	if module.Replace != nil {
+		module = module.Replace
 	}
-	if hash == "" {
-		return ""
+	if module.Version == "" || module.Version == "(devel)" {
+		return unknownVersion
 	}
-	return hash + dirty
+	return module.Version
 }

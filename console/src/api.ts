@@ -910,8 +910,16 @@ export interface ReadRequest {
   before_seq_id?: string;
   newest?: boolean;
   from_time?: string;
+  from_message_id?: string;
+  around_message_id?: string;
   to_seq_id?: string;
   to_time?: string;
+  to_message_id?: string;
+  from_client_time?: string;
+  to_client_time?: string;
+  exclude_from: boolean;
+  exclude_to: boolean;
+  without_redacted: boolean;
   limit: number;
   messages_only: boolean;
   sender: string;
@@ -943,11 +951,13 @@ export interface ReadResponse {
   summaries: MessageSummary[];
   next_seq_id: string;
   previous_digests: string[];
+  older_seq_id: string;
 }
 
 export interface ReviseRequest {
   timeline: string;
   seq_id: string;
+  target_message_id: string;
   expected_revision?: string;
   message_id: string;
   sender: string;

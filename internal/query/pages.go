@@ -29,7 +29,17 @@ const (
 	// StartTime starts forward at the first message whose server time is at least Range.Time, or
 	// backward at the last one whose server time is at most Range.Time.
 	StartTime
+	// StartID starts at the message with Range.ID, in either direction.
+	StartID
+	// StartAround has that message in the middle of the page. The range goes forward, and has no end.
+	StartAround
 )
+
+// Times are the instants from First to Last, with both. They are none if First is after Last.
+type Times struct{ First, Last tidemark.Time }
+
+// Has reports whether t is one of the times. It is false for tidemark.NoTime.
+func (s *Times) Has(t tidemark.Time) bool { return t != tidemark.NoTime && t >= s.First && t <= s.Last }
 
 // Range selects one page of a timeline.
 type Range struct {
@@ -37,6 +47,7 @@ type Range struct {
 	Start     Start
 	Seq       tidemark.SeqID
 	Time      tidemark.Time
+	ID        tidemark.MessageID
 	Direction Direction
 	// Reader is the reader whose floor bounds the page; empty for none.
 	Reader tidemark.ReaderID
@@ -59,11 +70,49 @@ type Range struct {
 	// the page ends with the last entry that has not passed this server time.
 	ToSeq  tidemark.SeqID
 	ToTime *tidemark.Time
+	// ToID, if not empty, takes the place of ToSeq. If the reader sees no message with ID or ToID, the read fails with
+	// tidemark.ErrMessageNotFound.
+	ToID tidemark.MessageID
+	// ExcludeID and ExcludeToID leave out the messages of ID and ToID.
+	ExcludeID, ExcludeToID bool
+	// ClientTimes, if not nil, selects the entries with one of these client times.
+	ClientTimes *Times
+	// WithoutRedacted leaves out redacted messages.
+	WithoutRedacted bool
 	// Sender, if not empty, selects the entries of a user, or of one device if it has the form user#device.
 	Sender string
 	// MessagesOnly selects the messages that a screen draws. It leaves out revision entries, reactions, expired
 	// messages without replies, redacted silent messages, and references whose message is gone.
 	MessagesOnly bool
+}
+
+// Selects reports whether the range may leave entries out, or asks for more than the entries.
+func (r *Range) Selects() bool {
+	return r.Tags != nil || r.MessagesOnly || r.Sender != "" || r.WithoutRedacted || r.ClientTimes != nil
+}
+
+// NamesID reports whether the range starts or ends at a message id.
+func (r *Range) NamesID() bool { return r.ID != "" || r.ToID != "" }
+
+// CheckEnd refuses an end that is behind a start by SeqID or by id, because the caller has most likely forgotten the
+// direction. Seq must be set also for an id. An end just behind a SeqID is an empty range, as after the last page.
+func (r *Range) CheckEnd(field string, end tidemark.SeqID) error {
+	from, to := r.Seq, end
+	if r.Direction == Backward {
+		from, to = to, from
+	}
+	if from > to && (r.Start == StartBefore || r.Start == StartID || (r.Start == StartSeq && from-to > 1)) {
+		return EndBehindStart(field, r.Direction)
+	}
+	return nil
+}
+
+// EndBehindStart returns the refusal of the field that has such an end.
+func EndBehindStart(field string, direction Direction) error {
+	if direction == Forward {
+		return tidemark.Invalid(field, "is before the start, and the read goes forward")
+	}
+	return tidemark.Invalid(field, "is after the start, and the read goes backward")
 }
 
 // PageMemory is reusable memory for the messages of one page at a time. The zero value is ready for
@@ -90,8 +139,10 @@ type Page struct {
 	Floor tidemark.SeqID
 	// Applied is a log index that covers everything in the page.
 	Applied uint64
-	// Next is where the next page starts, if More is set and the range has Tags, Sender or MessagesOnly.
+	// Next is where the next page starts, if More is set and the range selects or has StartAround.
 	Next tidemark.SeqID
+	// Older is where the backward page before one with StartAround starts, or 0 if there is nothing older.
+	Older tidemark.SeqID
 	// Summaries are those of Messages that are not empty, and PreviousDigests has the digest before each of Messages.
 	Summaries       []tidemark.MessageSummary
 	PreviousDigests []tidemark.Digest

@@ -25,7 +25,11 @@ func (h wholeHistory) reads(ctx context.Context) query.Reads {
 
 // sight is reads for a call and its viewer, who may be nil.
 func (h wholeHistory) sight(ctx context.Context, viewer *query.Viewer) query.Sight {
-	viewer = h.expiry.limit(ctx, viewer)
+	return h.seenBy(ctx, h.expiry.limit(ctx, viewer))
+}
+
+// seenBy is sight with expired content, so no message of it may leave the node.
+func (h wholeHistory) seenBy(ctx context.Context, viewer *query.Viewer) query.Sight {
 	if h.archive == nil {
 		return h.stored(viewer)
 	}

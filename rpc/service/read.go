@@ -62,7 +62,14 @@ func (s *Service) Read(ctx context.Context, r *ReadRequest) (page Page, err erro
 	if err := s.gate.refuseHistory(&r.Consistency); err != nil {
 		return page, err
 	}
-	if err := s.pager.rehearseRead(ctx, held, p, r); err != nil {
+	if r.NamesID() { // a wrong id must fail before the acknowledgement, or its error would ask for a retry
+		var rehearsal Page
+		rehearsal, err = s.pager.readPage(ctx, held, r)
+		rehearsal.Release()
+	} else {
+		err = s.pager.rehearseRead(ctx, held, p, r)
+	}
+	if err != nil {
 		return page, err
 	}
 	item := *r.Ack

@@ -12,12 +12,19 @@ import (
 )
 
 // Revise edits or redacts a message. The audit trail records each redaction of a caller with the verb moderate.
-func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fsm.ReviseResult], err error) {
+func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (Written[fsm.ReviseResult], error) {
+	return s.revise(ctx, "", command)
+}
+
+// revise has the message with the id target revised, or that with the command's SeqID if target is empty.
+func (s *Service) revise(
+	ctx context.Context, target tidemark.MessageID, command *fsm.Revise,
+) (w Written[fsm.ReviseResult], err error) {
 	if err := command.Draft.Validate(""); err != nil {
 		return w, err
 	}
-	if command.SeqID == 0 {
-		return w, tidemark.Invalid("seq_id", "must not be 0")
+	if command.SeqID == 0 && target == "" {
+		return w, tidemark.Invalid("seq_id", "must not be 0, unless target_message_id names the message")
 	}
 	if command.Partial != nil {
 		if err := command.Partial.Validate(&command.Draft); err != nil {
@@ -38,6 +45,11 @@ func (s *Service) Revise(ctx context.Context, command *fsm.Revise) (w Written[fs
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.ReviseResult], err error) {
+		if target != "" {
+			if command.SeqID, err = s.findTarget(ctx, target, command); err != nil {
+				return w, err
+			}
+		}
 		if moderated {
 			detail := fmt.Sprintf("SeqId %d of %s", command.SeqID, command.Draft.Timeline)
 			w, err = proposeAct[fsm.ReviseResult](ctx, s.trail, command.Encode(), "moderate", detail)

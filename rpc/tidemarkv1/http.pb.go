@@ -34,8 +34,11 @@ type MessagePage struct {
 	// The digest before the first of messages.
 	PreviousDigest []byte `protobuf:"bytes,5,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
 	// These two are as in ReadResponse.
-	Summaries     []*MessageSummary `protobuf:"bytes,6,rep,name=summaries,proto3" json:"summaries,omitempty"`
-	NextSeqId     uint64            `protobuf:"varint,7,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
+	Summaries []*MessageSummary `protobuf:"bytes,6,rep,name=summaries,proto3" json:"summaries,omitempty"`
+	NextSeqId uint64            `protobuf:"varint,7,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
+	// A read with around_message_id sets this to the from_seq_id of the backward read that returns the page before. It is
+	// 0 if there is nothing older, and in all other reads.
+	OlderSeqId    uint64 `protobuf:"varint,8,opt,name=older_seq_id,json=olderSeqId,proto3" json:"older_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -115,6 +118,13 @@ func (x *MessagePage) GetSummaries() []*MessageSummary {
 func (x *MessagePage) GetNextSeqId() uint64 {
 	if x != nil {
 		return x.NextSeqId
+	}
+	return 0
+}
+
+func (x *MessagePage) GetOlderSeqId() uint64 {
+	if x != nil {
+		return x.OlderSeqId
 	}
 	return 0
 }
@@ -268,7 +278,7 @@ var File_rpc_tidemarkv1_http_proto protoreflect.FileDescriptor
 
 const file_rpc_tidemarkv1_http_proto_rawDesc = "" +
 	"\n" +
-	"\x19rpc/tidemarkv1/http.proto\x12\vtidemark.v1\x1a\x1drpc/tidemarkv1/timeline.proto\"\xa0\x02\n" +
+	"\x19rpc/tidemarkv1/http.proto\x12\vtidemark.v1\x1a\x1drpc/tidemarkv1/timeline.proto\"\xc2\x02\n" +
 	"\vMessagePage\x120\n" +
 	"\bmessages\x18\x01 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -277,7 +287,9 @@ const file_rpc_tidemarkv1_http_proto_rawDesc = "" +
 	"\bhas_more\x18\x04 \x01(\bR\ahasMore\x12'\n" +
 	"\x0fprevious_digest\x18\x05 \x01(\fR\x0epreviousDigest\x129\n" +
 	"\tsummaries\x18\x06 \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
-	"\vnext_seq_id\x18\a \x01(\x04R\tnextSeqId\"A\n" +
+	"\vnext_seq_id\x18\a \x01(\x04R\tnextSeqId\x12 \n" +
+	"\folder_seq_id\x18\b \x01(\x04R\n" +
+	"olderSeqId\"A\n" +
 	"\fTimelineMark\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
 	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\"\xaa\x02\n" +

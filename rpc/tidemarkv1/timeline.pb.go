@@ -1127,7 +1127,7 @@ func (x *AppendResponse) GetParticipantsVersion() uint64 {
 type ReadRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Where the page starts. None of them is the same as from_seq_id = 1.
+	// Where the page starts. None of them is the same as from_seq_id = 1, or as newest in a backward read by client time.
 	//
 	// Types that are valid to be assigned to Start:
 	//
@@ -1135,6 +1135,8 @@ type ReadRequest struct {
 	//	*ReadRequest_BeforeSeqId
 	//	*ReadRequest_Newest
 	//	*ReadRequest_FromTime
+	//	*ReadRequest_FromMessageId
+	//	*ReadRequest_AroundMessageId
 	Start isReadRequest_Start `protobuf_oneof:"start"`
 	// Where the read ends, in its direction. Without an end it goes to the end of the timeline. Give the same end with
 	// each page.
@@ -1143,7 +1145,24 @@ type ReadRequest struct {
 	//
 	//	*ReadRequest_ToSeqId
 	//	*ReadRequest_ToTime
+	//	*ReadRequest_ToMessageId
 	End isReadRequest_End `protobuf_oneof:"end"`
+	// A forward read selects the messages whose client_time is at or after this time, and a backward read those at or
+	// before it. Messages without a client time are left out. Pages stay in the order of SeqIds, so give this field with
+	// each page.
+	FromClientTime *timestamppb.Timestamp `protobuf:"bytes,26,opt,name=from_client_time,json=fromClientTime,proto3" json:"from_client_time,omitempty"`
+	// A forward read selects the messages whose client_time is at or before this time, and a backward read those at or
+	// after it. Messages without a client time are left out. Give this field with each page.
+	ToClientTime *timestamppb.Timestamp `protobuf:"bytes,27,opt,name=to_client_time,json=toClientTime,proto3" json:"to_client_time,omitempty"`
+	// The read leaves out the message that its start names by id, and the messages exactly at from_time or
+	// from_client_time. A start by SeqId is not affected, so later pages can repeat this field.
+	ExcludeFrom bool `protobuf:"varint,28,opt,name=exclude_from,json=excludeFrom,proto3" json:"exclude_from,omitempty"`
+	// The read leaves out the message of to_message_id, and the messages exactly at to_time or to_client_time. An end by
+	// SeqId is not affected.
+	ExcludeTo bool `protobuf:"varint,29,opt,name=exclude_to,json=excludeTo,proto3" json:"exclude_to,omitempty"`
+	// The read leaves out redacted messages, and they do not count against the limit. The entries of their redactions
+	// stay, unless the read has or implies messages_only.
+	WithoutRedacted bool `protobuf:"varint,30,opt,name=without_redacted,json=withoutRedacted,proto3" json:"without_redacted,omitempty"`
 	// At most 1,000; 0 is 100.
 	Limit uint32 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
 	// Only the messages that a screen draws, without the entries of edits, reactions, recalls and expiries. An edited
@@ -1266,6 +1285,24 @@ func (x *ReadRequest) GetFromTime() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *ReadRequest) GetFromMessageId() string {
+	if x != nil {
+		if x, ok := x.Start.(*ReadRequest_FromMessageId); ok {
+			return x.FromMessageId
+		}
+	}
+	return ""
+}
+
+func (x *ReadRequest) GetAroundMessageId() string {
+	if x != nil {
+		if x, ok := x.Start.(*ReadRequest_AroundMessageId); ok {
+			return x.AroundMessageId
+		}
+	}
+	return ""
+}
+
 func (x *ReadRequest) GetEnd() isReadRequest_End {
 	if x != nil {
 		return x.End
@@ -1289,6 +1326,50 @@ func (x *ReadRequest) GetToTime() *timestamppb.Timestamp {
 		}
 	}
 	return nil
+}
+
+func (x *ReadRequest) GetToMessageId() string {
+	if x != nil {
+		if x, ok := x.End.(*ReadRequest_ToMessageId); ok {
+			return x.ToMessageId
+		}
+	}
+	return ""
+}
+
+func (x *ReadRequest) GetFromClientTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.FromClientTime
+	}
+	return nil
+}
+
+func (x *ReadRequest) GetToClientTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ToClientTime
+	}
+	return nil
+}
+
+func (x *ReadRequest) GetExcludeFrom() bool {
+	if x != nil {
+		return x.ExcludeFrom
+	}
+	return false
+}
+
+func (x *ReadRequest) GetExcludeTo() bool {
+	if x != nil {
+		return x.ExcludeTo
+	}
+	return false
+}
+
+func (x *ReadRequest) GetWithoutRedacted() bool {
+	if x != nil {
+		return x.WithoutRedacted
+	}
+	return false
 }
 
 func (x *ReadRequest) GetLimit() uint32 {
@@ -1420,6 +1501,19 @@ type ReadRequest_FromTime struct {
 	FromTime *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=from_time,json=fromTime,proto3,oneof"`
 }
 
+type ReadRequest_FromMessageId struct {
+	// The page starts with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
+	// such message, or the reader does not see it.
+	FromMessageId string `protobuf:"bytes,23,opt,name=from_message_id,json=fromMessageId,proto3,oneof"`
+}
+
+type ReadRequest_AroundMessageId struct {
+	// The page has the message with this id in its middle. If one side has too few messages, the other side fills the
+	// limit. The read goes forward, has no end, and implies messages_only as a backward read does. The answer has
+	// older_seq_id for the page before, and next_seq_id for the page after.
+	AroundMessageId string `protobuf:"bytes,24,opt,name=around_message_id,json=aroundMessageId,proto3,oneof"`
+}
+
 func (*ReadRequest_FromSeqId) isReadRequest_Start() {}
 
 func (*ReadRequest_BeforeSeqId) isReadRequest_Start() {}
@@ -1427,6 +1521,10 @@ func (*ReadRequest_BeforeSeqId) isReadRequest_Start() {}
 func (*ReadRequest_Newest) isReadRequest_Start() {}
 
 func (*ReadRequest_FromTime) isReadRequest_Start() {}
+
+func (*ReadRequest_FromMessageId) isReadRequest_Start() {}
+
+func (*ReadRequest_AroundMessageId) isReadRequest_Start() {}
 
 type isReadRequest_End interface {
 	isReadRequest_End()
@@ -1442,9 +1540,17 @@ type ReadRequest_ToTime struct {
 	ToTime *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=to_time,json=toTime,proto3,oneof"`
 }
 
+type ReadRequest_ToMessageId struct {
+	// The read ends with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
+	// such message, or the reader does not see it.
+	ToMessageId string `protobuf:"bytes,25,opt,name=to_message_id,json=toMessageId,proto3,oneof"`
+}
+
 func (*ReadRequest_ToSeqId) isReadRequest_End() {}
 
 func (*ReadRequest_ToTime) isReadRequest_End() {}
+
+func (*ReadRequest_ToMessageId) isReadRequest_End() {}
 
 // Consistency says what a read may show. The default is linearizable.
 type Consistency struct {
@@ -1629,8 +1735,11 @@ type ReadResponse struct {
 	NextSeqId uint64 `protobuf:"varint,12,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
 	// For each of messages, the digest of the timeline's entry before it.
 	PreviousDigests [][]byte `protobuf:"bytes,13,rep,name=previous_digests,json=previousDigests,proto3" json:"previous_digests,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// A read with around_message_id sets this to the from_seq_id of the backward read that returns the page before. It is
+	// 0 if there is nothing older, and in all other reads.
+	OlderSeqId    uint64 `protobuf:"varint,14,opt,name=older_seq_id,json=olderSeqId,proto3" json:"older_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReadResponse) Reset() {
@@ -1752,6 +1861,13 @@ func (x *ReadResponse) GetPreviousDigests() [][]byte {
 		return x.PreviousDigests
 	}
 	return nil
+}
+
+func (x *ReadResponse) GetOlderSeqId() uint64 {
+	if x != nil {
+		return x.OlderSeqId
+	}
+	return 0
 }
 
 // TailRequest changes the subscriptions of the stream, while it goes on.
@@ -9136,6 +9252,8 @@ type ReviseRequest struct {
 	// The message to revise: one that was appended to this timeline, not an entry of an inbox
 	// nor a revision entry.
 	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// The call revises the message that has this id. Give either this field or seq_id.
+	TargetMessageId string `protobuf:"bytes,8,opt,name=target_message_id,json=targetMessageId,proto3" json:"target_message_id,omitempty"`
 	// If given, the call fails with REVISION_CONFLICT unless it is the message's revision; 0
 	// asks for a message that was never revised.
 	ExpectedRevision *uint64 `protobuf:"varint,3,opt,name=expected_revision,json=expectedRevision,proto3,oneof" json:"expected_revision,omitempty"`
@@ -9195,6 +9313,13 @@ func (x *ReviseRequest) GetSeqId() uint64 {
 		return x.SeqId
 	}
 	return 0
+}
+
+func (x *ReviseRequest) GetTargetMessageId() string {
+	if x != nil {
+		return x.TargetMessageId
+	}
+	return ""
 }
 
 func (x *ReviseRequest) GetExpectedRevision() uint64 {
@@ -13596,15 +13721,24 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\ainboxes\x18\x06 \x01(\rR\ainboxes\x12-\n" +
 	"\x12recipients_version\x18\a \x01(\x04R\x11recipientsVersion\x126\n" +
 	"\x14participants_version\x18\b \x01(\x04H\x00R\x13participantsVersion\x88\x01\x01B\x17\n" +
-	"\x15_participants_version\"\xe4\x06\n" +
+	"\x15_participants_version\"\xd7\t\n" +
 	"\vReadRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\vfrom_seq_id\x18\x02 \x01(\x04H\x00R\tfromSeqId\x12$\n" +
 	"\rbefore_seq_id\x18\x03 \x01(\x04H\x00R\vbeforeSeqId\x12\x18\n" +
 	"\x06newest\x18\x04 \x01(\bH\x00R\x06newest\x129\n" +
-	"\tfrom_time\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampH\x00R\bfromTime\x12\x1c\n" +
+	"\tfrom_time\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampH\x00R\bfromTime\x12(\n" +
+	"\x0ffrom_message_id\x18\x17 \x01(\tH\x00R\rfromMessageId\x12,\n" +
+	"\x11around_message_id\x18\x18 \x01(\tH\x00R\x0faroundMessageId\x12\x1c\n" +
 	"\tto_seq_id\x18\x14 \x01(\x04H\x01R\atoSeqId\x125\n" +
-	"\ato_time\x18\x15 \x01(\v2\x1a.google.protobuf.TimestampH\x01R\x06toTime\x12\x14\n" +
+	"\ato_time\x18\x15 \x01(\v2\x1a.google.protobuf.TimestampH\x01R\x06toTime\x12$\n" +
+	"\rto_message_id\x18\x19 \x01(\tH\x01R\vtoMessageId\x12D\n" +
+	"\x10from_client_time\x18\x1a \x01(\v2\x1a.google.protobuf.TimestampR\x0efromClientTime\x12@\n" +
+	"\x0eto_client_time\x18\x1b \x01(\v2\x1a.google.protobuf.TimestampR\ftoClientTime\x12!\n" +
+	"\fexclude_from\x18\x1c \x01(\bR\vexcludeFrom\x12\x1d\n" +
+	"\n" +
+	"exclude_to\x18\x1d \x01(\bR\texcludeTo\x12)\n" +
+	"\x10without_redacted\x18\x1e \x01(\bR\x0fwithoutRedacted\x12\x14\n" +
 	"\x05limit\x18\x06 \x01(\rR\x05limit\x12#\n" +
 	"\rmessages_only\x18\x13 \x01(\bR\fmessagesOnly\x12\x16\n" +
 	"\x06sender\x18\x16 \x01(\tR\x06sender\x12\x1b\n" +
@@ -13636,7 +13770,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x05level\"S\n" +
 	"\aReadAck\x12(\n" +
 	"\x10delivered_seq_id\x18\x01 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
-	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"\x8d\x04\n" +
+	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"\xaf\x04\n" +
 	"\fReadResponse\x120\n" +
 	"\bmessages\x18\x01 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -13653,7 +13787,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"floorSeqId\x129\n" +
 	"\tsummaries\x18\v \x03(\v2\x1b.tidemark.v1.MessageSummaryR\tsummaries\x12\x1e\n" +
 	"\vnext_seq_id\x18\f \x01(\x04R\tnextSeqId\x12)\n" +
-	"\x10previous_digests\x18\r \x03(\fR\x0fpreviousDigests\"\x84\x01\n" +
+	"\x10previous_digests\x18\r \x03(\fR\x0fpreviousDigests\x12 \n" +
+	"\folder_seq_id\x18\x0e \x01(\x04R\n" +
+	"olderSeqId\"\x84\x01\n" +
 	"\vTailRequest\x12;\n" +
 	"\tsubscribe\x18\x01 \x03(\v2\x1d.tidemark.v1.TailSubscriptionR\tsubscribe\x12 \n" +
 	"\vunsubscribe\x18\x02 \x03(\x04R\vunsubscribe\x12\x16\n" +
@@ -14284,10 +14420,11 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\treachable\x18\x03 \x01(\bR\treachable\x12#\n" +
 	"\rapplied_index\x18\x04 \x01(\x04R\fappliedIndex\x12\x1f\n" +
 	"\vhas_message\x18\x05 \x01(\bR\n" +
-	"hasMessage\"\x9e\x02\n" +
+	"hasMessage\"\xca\x02\n" +
 	"\rReviseRequest\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x15\n" +
-	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x120\n" +
+	"\x06seq_id\x18\x02 \x01(\x04R\x05seqId\x12*\n" +
+	"\x11target_message_id\x18\b \x01(\tR\x0ftargetMessageId\x120\n" +
 	"\x11expected_revision\x18\x03 \x01(\x04H\x01R\x10expectedRevision\x88\x01\x01\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x04 \x01(\tR\tmessageId\x12\x16\n" +
@@ -14964,270 +15101,272 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	167, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	167, // 14: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
 	167, // 15: tidemark.v1.ReadRequest.to_time:type_name -> google.protobuf.Timestamp
-	0,   // 16: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	15,  // 17: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	16,  // 18: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	157, // 19: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	158, // 20: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	159, // 21: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	10,  // 22: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	35,  // 23: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	143, // 24: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	19,  // 25: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
-	1,   // 26: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	60,  // 27: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	21,  // 28: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	52,  // 29: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	10,  // 30: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
-	22,  // 31: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	23,  // 32: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	24,  // 33: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	25,  // 34: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	44,  // 35: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	26,  // 36: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	62,  // 37: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
-	10,  // 38: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	28,  // 39: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	32,  // 40: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	15,  // 41: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
-	2,   // 42: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	60,  // 43: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	57,  // 44: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	55,  // 45: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
-	30,  // 46: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	52,  // 47: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	45,  // 48: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	35,  // 49: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	10,  // 50: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	34,  // 51: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	58,  // 52: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	56,  // 53: tidemark.v1.SyncTimeline.caught_up:type_name -> tidemark.v1.CaughtUp
-	32,  // 54: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	34,  // 55: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	45,  // 56: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
-	167, // 57: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
-	167, // 58: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
-	67,  // 59: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
-	167, // 60: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
-	167, // 61: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
-	160, // 62: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	167, // 63: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	11,  // 64: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	43,  // 65: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	13,  // 66: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	44,  // 67: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	161, // 68: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	44,  // 69: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	11,  // 70: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	47,  // 71: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	48,  // 72: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	49,  // 73: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	13,  // 74: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	44,  // 75: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	51,  // 76: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	44,  // 77: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	15,  // 78: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	10,  // 79: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	167, // 80: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
-	60,  // 81: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	15,  // 82: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	35,  // 83: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	63,  // 84: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
-	15,  // 85: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	66,  // 86: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	52,  // 87: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	10,  // 88: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	79,  // 89: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	139, // 90: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	167, // 91: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	103, // 92: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	10,  // 93: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	162, // 94: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 95: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	15,  // 96: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 97: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	34,  // 98: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	52,  // 99: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	45,  // 100: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	72,  // 101: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
-	73,  // 102: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
-	74,  // 103: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
-	15,  // 104: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 105: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	167, // 106: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	81,  // 107: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	4,   // 108: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	82,  // 109: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	11,  // 110: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	81,  // 111: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	80,  // 112: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	13,  // 113: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	15,  // 114: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	79,  // 115: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	80,  // 116: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	87,  // 117: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
-	90,  // 118: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	95,  // 119: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	95,  // 120: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 121: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	167, // 122: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	167, // 123: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	163, // 124: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	35,  // 125: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	10,  // 126: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	103, // 127: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	34,  // 128: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	104, // 129: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	101, // 130: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	100, // 131: tidemark.v1.ExplainResponse.user:type_name -> tidemark.v1.ExplainedUser
-	6,   // 132: tidemark.v1.ExplainedUser.reach:type_name -> tidemark.v1.Reach
-	103, // 133: tidemark.v1.ExplainedUser.inbox:type_name -> tidemark.v1.InboxEntry
-	102, // 134: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	106, // 135: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	164, // 136: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	167, // 137: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	35,  // 138: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	168, // 139: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	168, // 140: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	168, // 141: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	168, // 142: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	110, // 143: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	110, // 144: tidemark.v1.SetPolicyRequest.together_with:type_name -> tidemark.v1.Policy
-	113, // 145: tidemark.v1.SetPolicyResponse.losses:type_name -> tidemark.v1.TimelineLoss
-	10,  // 146: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	10,  // 147: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	115, // 148: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
-	35,  // 149: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 150: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	110, // 151: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	35,  // 152: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 153: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	35,  // 154: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 155: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	7,   // 156: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	35,  // 157: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 158: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	167, // 159: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	165, // 160: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	167, // 161: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	67,  // 162: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	8,   // 163: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
-	147, // 164: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	167, // 165: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
-	81,  // 166: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	167, // 167: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	166, // 168: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	145, // 169: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	8,   // 170: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	127, // 171: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	45,  // 172: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	15,  // 173: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	125, // 174: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	126, // 175: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	52,  // 176: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	15,  // 177: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	125, // 178: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	126, // 179: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	52,  // 180: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	135, // 181: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	15,  // 182: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	146, // 183: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	137, // 184: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	52,  // 185: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	126, // 186: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	138, // 187: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	9,   // 188: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	8,   // 189: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	15,  // 190: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	142, // 191: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	143, // 192: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	144, // 193: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	142, // 194: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	148, // 195: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	167, // 196: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	10,  // 197: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	15,  // 198: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	148, // 199: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	15,  // 200: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	11,  // 201: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	14,  // 202: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	18,  // 203: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	27,  // 204: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	31,  // 205: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	41,  // 206: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	46,  // 207: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	53,  // 208: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	59,  // 209: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	98,  // 210: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	105, // 211: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	64,  // 212: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	68,  // 213: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	70,  // 214: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	75,  // 215: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	77,  // 216: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	83,  // 217: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	85,  // 218: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	128, // 219: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	130, // 220: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	132, // 221: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	134, // 222: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	140, // 223: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	149, // 224: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	151, // 225: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	153, // 226: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	88,  // 227: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	91,  // 228: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	93,  // 229: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	96,  // 230: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	108, // 231: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	119, // 232: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	111, // 233: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	117, // 234: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	114, // 235: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	121, // 236: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	123, // 237: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	13,  // 238: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	17,  // 239: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	20,  // 240: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	29,  // 241: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	33,  // 242: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	42,  // 243: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	50,  // 244: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	54,  // 245: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	61,  // 246: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	99,  // 247: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	107, // 248: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	65,  // 249: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	69,  // 250: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	71,  // 251: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	76,  // 252: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	78,  // 253: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	84,  // 254: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	86,  // 255: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	129, // 256: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	131, // 257: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	133, // 258: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	136, // 259: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	141, // 260: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	150, // 261: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	152, // 262: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	154, // 263: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	89,  // 264: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	92,  // 265: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	94,  // 266: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	97,  // 267: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	109, // 268: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	120, // 269: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	112, // 270: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	118, // 271: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	116, // 272: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	122, // 273: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	124, // 274: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	238, // [238:275] is the sub-list for method output_type
-	201, // [201:238] is the sub-list for method input_type
-	201, // [201:201] is the sub-list for extension type_name
-	201, // [201:201] is the sub-list for extension extendee
-	0,   // [0:201] is the sub-list for field type_name
+	167, // 16: tidemark.v1.ReadRequest.from_client_time:type_name -> google.protobuf.Timestamp
+	167, // 17: tidemark.v1.ReadRequest.to_client_time:type_name -> google.protobuf.Timestamp
+	0,   // 18: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
+	15,  // 19: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	16,  // 20: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	157, // 21: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	158, // 22: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	159, // 23: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	10,  // 24: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	35,  // 25: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	143, // 26: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	19,  // 27: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	1,   // 28: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
+	60,  // 29: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	21,  // 30: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	52,  // 31: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	10,  // 32: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
+	22,  // 33: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	23,  // 34: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	24,  // 35: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	25,  // 36: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	44,  // 37: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	26,  // 38: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	62,  // 39: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
+	10,  // 40: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
+	28,  // 41: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	32,  // 42: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	15,  // 43: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	2,   // 44: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
+	60,  // 45: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	57,  // 46: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	55,  // 47: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
+	30,  // 48: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	52,  // 49: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	45,  // 50: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	35,  // 51: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	10,  // 52: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	34,  // 53: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	58,  // 54: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	56,  // 55: tidemark.v1.SyncTimeline.caught_up:type_name -> tidemark.v1.CaughtUp
+	32,  // 56: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	34,  // 57: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	45,  // 58: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	167, // 59: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
+	167, // 60: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
+	67,  // 61: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
+	167, // 62: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
+	167, // 63: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
+	160, // 64: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
+	167, // 65: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	11,  // 66: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	43,  // 67: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	13,  // 68: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	44,  // 69: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	161, // 70: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	44,  // 71: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	11,  // 72: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	47,  // 73: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	48,  // 74: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	49,  // 75: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	13,  // 76: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	44,  // 77: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	51,  // 78: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	44,  // 79: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	15,  // 80: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	10,  // 81: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	167, // 82: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
+	60,  // 83: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	15,  // 84: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	35,  // 85: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	63,  // 86: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
+	15,  // 87: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	66,  // 88: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	52,  // 89: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	10,  // 90: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	79,  // 91: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	139, // 92: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	167, // 93: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	103, // 94: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	10,  // 95: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	162, // 96: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 97: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	15,  // 98: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 99: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	34,  // 100: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	52,  // 101: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	45,  // 102: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	72,  // 103: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
+	73,  // 104: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
+	74,  // 105: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
+	15,  // 106: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 107: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	167, // 108: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	81,  // 109: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	4,   // 110: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	82,  // 111: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	11,  // 112: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	81,  // 113: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	80,  // 114: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	13,  // 115: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	15,  // 116: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	79,  // 117: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	80,  // 118: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	87,  // 119: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
+	90,  // 120: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	95,  // 121: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	95,  // 122: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 123: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	167, // 124: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	167, // 125: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	163, // 126: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	35,  // 127: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	10,  // 128: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	103, // 129: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	34,  // 130: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	104, // 131: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	101, // 132: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	100, // 133: tidemark.v1.ExplainResponse.user:type_name -> tidemark.v1.ExplainedUser
+	6,   // 134: tidemark.v1.ExplainedUser.reach:type_name -> tidemark.v1.Reach
+	103, // 135: tidemark.v1.ExplainedUser.inbox:type_name -> tidemark.v1.InboxEntry
+	102, // 136: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	106, // 137: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	164, // 138: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	167, // 139: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	35,  // 140: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	168, // 141: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	168, // 142: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	168, // 143: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	168, // 144: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	110, // 145: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	110, // 146: tidemark.v1.SetPolicyRequest.together_with:type_name -> tidemark.v1.Policy
+	113, // 147: tidemark.v1.SetPolicyResponse.losses:type_name -> tidemark.v1.TimelineLoss
+	10,  // 148: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	10,  // 149: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	115, // 150: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
+	35,  // 151: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 152: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	110, // 153: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	35,  // 154: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 155: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	35,  // 156: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 157: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	7,   // 158: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	35,  // 159: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 160: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	167, // 161: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	165, // 162: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	167, // 163: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	67,  // 164: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	8,   // 165: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	147, // 166: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	167, // 167: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
+	81,  // 168: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	167, // 169: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	166, // 170: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	145, // 171: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	8,   // 172: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	127, // 173: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	45,  // 174: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	15,  // 175: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	125, // 176: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	126, // 177: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 178: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	15,  // 179: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	125, // 180: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	126, // 181: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 182: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	135, // 183: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	15,  // 184: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	146, // 185: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	137, // 186: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	52,  // 187: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	126, // 188: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	138, // 189: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	9,   // 190: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	8,   // 191: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	15,  // 192: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	142, // 193: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	143, // 194: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	144, // 195: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	142, // 196: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	148, // 197: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	167, // 198: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	10,  // 199: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	15,  // 200: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	148, // 201: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	15,  // 202: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	11,  // 203: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	14,  // 204: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	18,  // 205: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	27,  // 206: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	31,  // 207: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	41,  // 208: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	46,  // 209: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	53,  // 210: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	59,  // 211: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	98,  // 212: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	105, // 213: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	64,  // 214: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	68,  // 215: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	70,  // 216: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	75,  // 217: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	77,  // 218: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	83,  // 219: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	85,  // 220: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	128, // 221: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	130, // 222: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	132, // 223: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	134, // 224: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	140, // 225: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	149, // 226: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	151, // 227: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	153, // 228: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	88,  // 229: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	91,  // 230: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	93,  // 231: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	96,  // 232: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	108, // 233: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	119, // 234: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	111, // 235: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	117, // 236: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	114, // 237: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	121, // 238: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	123, // 239: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	13,  // 240: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	17,  // 241: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	20,  // 242: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	29,  // 243: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	33,  // 244: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	42,  // 245: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	50,  // 246: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	54,  // 247: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	61,  // 248: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	99,  // 249: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	107, // 250: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	65,  // 251: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	69,  // 252: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	71,  // 253: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	76,  // 254: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	78,  // 255: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	84,  // 256: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	86,  // 257: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	129, // 258: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	131, // 259: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	133, // 260: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	136, // 261: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	141, // 262: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	150, // 263: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	152, // 264: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	154, // 265: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	89,  // 266: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	92,  // 267: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	94,  // 268: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	97,  // 269: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	109, // 270: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	120, // 271: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	112, // 272: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	118, // 273: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	116, // 274: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	122, // 275: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	124, // 276: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	240, // [240:277] is the sub-list for method output_type
+	203, // [203:240] is the sub-list for method input_type
+	203, // [203:203] is the sub-list for extension type_name
+	203, // [203:203] is the sub-list for extension extendee
+	0,   // [0:203] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }
@@ -15242,8 +15381,11 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ReadRequest_BeforeSeqId)(nil),
 		(*ReadRequest_Newest)(nil),
 		(*ReadRequest_FromTime)(nil),
+		(*ReadRequest_FromMessageId)(nil),
+		(*ReadRequest_AroundMessageId)(nil),
 		(*ReadRequest_ToSeqId)(nil),
 		(*ReadRequest_ToTime)(nil),
+		(*ReadRequest_ToMessageId)(nil),
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[5].OneofWrappers = []any{
 		(*Consistency_Linearizable_)(nil),

@@ -91,7 +91,7 @@ func (d *Door) servePage(x *exchange) error {
 	body, err := ToJSON(&pb.MessagePage{
 		Messages: reply.GetMessages(), FirstSeqId: reply.GetFirstSeqId(), LastSeqId: reply.GetLastSeqId(),
 		HasMore: reply.GetHasMore(), PreviousDigest: reply.GetPreviousDigest(),
-		Summaries: reply.GetSummaries(), NextSeqId: reply.GetNextSeqId(),
+		Summaries: reply.GetSummaries(), NextSeqId: reply.GetNextSeqId(), OlderSeqId: reply.GetOlderSeqId(),
 	})
 	if err != nil {
 		return err
@@ -100,9 +100,7 @@ func (d *Door) servePage(x *exchange) error {
 	header.Set(positionHeader, base64.RawURLEncoding.EncodeToString(reply.GetPosition()))
 	header.Set(lastSeqIDHeader, strconv.FormatUint(reply.GetTimeline().GetLastSeqId(), 10))
 	header.Set("ETag", etagOf(reply, body))
-	if reply.GetHasMore() {
-		header.Set("Link", fmt.Sprintf(`<%s>; rel="next"`, x.nextPage(request, reply)))
-	}
+	x.linkPages(request, reply)
 	// The header is a list, and a proxy may have made our tag a weak one.
 	if strings.Contains(x.r.Header.Get("If-None-Match"), header.Get("ETag")) {
 		x.w.WriteHeader(http.StatusNotModified)
@@ -127,17 +125,45 @@ func isBackward(request *pb.ReadRequest) bool {
 		request.GetDirection() == pb.Direction_DIRECTION_BACKWARD
 }
 
-// nextPage returns the address of the page after this one, in the direction of the read.
-func (x *exchange) nextPage(request *pb.ReadRequest, page *pb.ReadResponse) string {
+// linkPages adds the address of the page after this one, in the direction of the read. A page around a message also
+// gets that of the page before.
+func (x *exchange) linkPages(request *pb.ReadRequest, page *pb.ReadResponse) {
 	query := maps.Clone(x.query)
-	for _, start := range []string{"from_seq_id", "before_seq_id", "newest", "from_time", "direction"} {
+	for _, start := range []string{
+		"from_seq_id", "before_seq_id", "newest", "from_time", "from_message_id", "around_message_id", "direction",
+	} {
 		query.Del(start)
 	}
-	if isBackward(request) {
-		next := cmp.Or(page.GetNextSeqId(), page.GetFirstSeqId()-1)
-		query.Set("before_seq_id", strconv.FormatUint(next+1, 10))
-	} else {
-		query.Set("from_seq_id", strconv.FormatUint(cmp.Or(page.GetNextSeqId(), page.GetLastSeqId()+1), 10))
+	if request.GetAroundMessageId() != "" && len(request.GetTags()) == 0 && !request.GetWithoutContent() {
+		query.Set("messages_only", "true")
 	}
-	return linkTo(x.r, request.GetTimeline(), "messages", query)
+	link := func(relation string, query url.Values, start string, seq uint64) {
+		query = maps.Clone(query)
+		query.Set(start, strconv.FormatUint(seq, 10))
+		address := linkTo(x.r, request.GetTimeline(), "messages", query)
+		x.w.Header().Add("Link", fmt.Sprintf(`<%s>; rel="%s"`, address, relation))
+	}
+	switch {
+	case !page.GetHasMore():
+	case isBackward(request):
+		link("next", query, "before_seq_id", cmp.Or(page.GetNextSeqId(), page.GetFirstSeqId()-1)+1)
+	default:
+		link("next", query, "from_seq_id", cmp.Or(page.GetNextSeqId(), page.GetLastSeqId()+1))
+	}
+	if older := page.GetOlderSeqId(); older != 0 {
+		link("prev", reversed(query), "before_seq_id", older+1)
+	}
+}
+
+// reversed returns the query that selects the same messages in the other direction.
+func reversed(query url.Values) url.Values {
+	opposite := map[string]string{
+		"from_client_time": "to_client_time", "to_client_time": "from_client_time",
+		"exclude_from": "exclude_to", "exclude_to": "exclude_from",
+	}
+	other := url.Values{}
+	for name, values := range query {
+		other[cmp.Or(opposite[name], name)] = values
+	}
+	return other
 }

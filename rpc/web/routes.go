@@ -54,7 +54,8 @@ var routes = withQueryForms([]Route{{
 	Query: []string{
 		"from_seq_id", "before_seq_id", "newest", "from_time", "direction", "limit", "max_bytes", "reader",
 		"without_content", "tags", "without_reactions", "without_replies", "with_summaries", "without_expired",
-		"messages_only", "to_seq_id", "to_time", "sender",
+		"messages_only", "to_seq_id", "to_time", "sender", "from_message_id", "around_message_id", "to_message_id",
+		"from_client_time", "to_client_time", "exclude_from", "exclude_to", "without_redacted",
 	},
 	call: pb.TimelineService_Read_FullMethodName, serve: (*Door).servePage,
 }, {

@@ -310,6 +310,8 @@ export interface ReviseRequest {
    * nor a revision entry.
    */
   seq_id?: string;
+  /** The call revises the message that has this id. Give either this field or seq_id. */
+  target_message_id?: string;
   /**
    * If given, the call fails with REVISION_CONFLICT unless it is the message's revision; 0
    * asks for a message that was never revised.
@@ -340,10 +342,52 @@ export interface ReadRequest {
   newest?: boolean;
   /** Forward with the first message not before, or backward with the last message not after this server time. */
   from_time?: string;
+  /**
+   * The page starts with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
+   * such message, or the reader does not see it.
+   */
+  from_message_id?: string;
+  /**
+   * The page has the message with this id in its middle. If one side has too few messages, the other side fills the
+   * limit. The read goes forward, has no end, and implies messages_only as a backward read does. The answer has
+   * older_seq_id for the page before, and next_seq_id for the page after.
+   */
+  around_message_id?: string;
   /** With this entry. */
   to_seq_id?: string;
   /** Forward with the last message not after, or backward with the first message not before this server time. */
   to_time?: string;
+  /**
+   * The read ends with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
+   * such message, or the reader does not see it.
+   */
+  to_message_id?: string;
+  /**
+   * A forward read selects the messages whose client_time is at or after this time, and a backward read those at or
+   * before it. Messages without a client time are left out. Pages stay in the order of SeqIds, so give this field with
+   * each page.
+   */
+  from_client_time?: string;
+  /**
+   * A forward read selects the messages whose client_time is at or before this time, and a backward read those at or
+   * after it. Messages without a client time are left out. Give this field with each page.
+   */
+  to_client_time?: string;
+  /**
+   * The read leaves out the message that its start names by id, and the messages exactly at from_time or
+   * from_client_time. A start by SeqId is not affected, so later pages can repeat this field.
+   */
+  exclude_from?: boolean;
+  /**
+   * The read leaves out the message of to_message_id, and the messages exactly at to_time or to_client_time. An end by
+   * SeqId is not affected.
+   */
+  exclude_to?: boolean;
+  /**
+   * The read leaves out redacted messages, and they do not count against the limit. The entries of their redactions
+   * stay, unless the read has or implies messages_only.
+   */
+  without_redacted?: boolean;
   /** At most 1,000; 0 is 100. */
   limit?: number;
   /**
@@ -833,6 +877,11 @@ export interface ReadResponse {
   next_seq_id?: string;
   /** For each of messages, the digest of the timeline's entry before it. */
   previous_digests?: string[];
+  /**
+   * A read with around_message_id sets this to the from_seq_id of the backward read that returns the page before. It is
+   * 0 if there is nothing older, and in all other reads.
+   */
+  older_seq_id?: string;
 }
 
 export interface VerifyResponse {
@@ -1983,6 +2032,7 @@ export const requestFields: Record<string, Record<string, string>> = {
   ReviseRequest: {
     timeline: "string",
     seq_id: "uint64",
+    target_message_id: "string",
     expected_revision: "uint64",
     message_id: "string",
     sender: "string",
@@ -1995,8 +2045,16 @@ export const requestFields: Record<string, Record<string, string>> = {
     before_seq_id: "uint64",
     newest: "bool",
     from_time: "Timestamp",
+    from_message_id: "string",
+    around_message_id: "string",
     to_seq_id: "uint64",
     to_time: "Timestamp",
+    to_message_id: "string",
+    from_client_time: "Timestamp",
+    to_client_time: "Timestamp",
+    exclude_from: "bool",
+    exclude_to: "bool",
+    without_redacted: "bool",
     limit: "uint32",
     messages_only: "bool",
     sender: "string",
