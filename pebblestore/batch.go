@@ -283,6 +283,9 @@ func (b *Batch) putMessage(number uint64, m *tidemark.Message, content tidemark.
 		b.fail(err)
 		return nil
 	}
+	if m.Revises == nil {
+		b.indexClientTime(number, &s.times, m.SeqID, m.ClientTime)
+	}
 	id := spell(m.ID, s.isLean(m.SeqID))
 	record = b.putRecord(number, m, id)
 	b.key = appendDedupeKey(b.key[:0], number, id)

@@ -44,6 +44,7 @@ type CheckReport struct {
 //     messages of each user without a gap, and has no others;
 //   - a run continues the chain in place of its entries, and its object is not garbage; objects are not read;
 //   - the summary of a head agrees with these two indexes, and counts the entries that are no messages;
+//   - the index of client times covers each time since it began, and each of its tiers the one below;
 //   - each message that was revised has its revision entry, which says what it has become;
 //     delivery lists name references to their message, the index of redactions counts
 //     the redacted messages and no others, and that of gone references none whose message is there;

@@ -163,7 +163,7 @@ func TestNewerRecords(t *testing.T) {
 	t.Parallel()
 	m := tidemark.Message{Draft: tidemark.Draft{ID: "m", ClientTime: tidemark.NoTime}}
 	message, head := appendMessage(nil, &m, spell(m.ID, true)), appendHead(nil, &tidemark.Head{Number: 1, First: 1}, &summary{})
-	message[0], head[0] = packedVersion+termsStep+1, headVersion+1
+	message[0], head[0] = packedVersion+termsStep+1, headVersion+timesStep+1
 	key := appendMessageKey(nil, 1, 1)
 	for name, err := range map[string]error{
 		"message": second(decodeMessage("a", key, message)),

@@ -98,6 +98,8 @@
 //	0x39  number u64  last seq u64        the ids that one command has kept; see keptids.go
 //	0x3a  due i64  number u64  last seq u64
 //	                                      nothing: those lists, by their end. A list may be gone
+//	0x3b  number u64  tier u8  last seq u64
+//	                                      version u8  time set: the client times of a block; see clienttimes.go
 //
 // The values of 0x35 to 0x37 are a version u8 and uvarints, without the zeros at their end. In 0x2d 0x02, the tag of
 // zeros counts all replies that are not silent.
@@ -165,6 +167,14 @@
 //
 // Version 7 is of a timeline whose recipient set gets plain appends. It has the fields of version 6, each of which may
 // be 0. If the first lean seq is 0, no ordinal has a span.
+//
+// The versions 8 to 11 are 4 to 7 of a timeline whose client times are indexed. After the trimmed digest, they have:
+//
+//	first indexed seq uvarint  last seq with a client time uvarint, or 0  time set of its block, unless that is 0
+//
+// A time set has up to three rising ranges of ticks. The tick of a time t in nanoseconds is (t + 2^63) / 2^20 + 1:
+//
+//	count u8  for each: first tick uvarint, less the last one before  last tick uvarint, less the first one
 //
 // Message record; the timeline id and the SeqID are known from the key:
 //

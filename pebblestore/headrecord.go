@@ -17,6 +17,8 @@ const (
 	quietHeadVersion  = 5
 	markedHeadVersion = 6
 	headVersion       = 7
+	// timesStep is added to the version of a head with lean entries if it has a part of the index of client times.
+	timesStep = 4
 
 	flagDeleted byte = 1 << 0
 	// flagTrimmed says from summaryVersion on that the trimmed digest follows.
@@ -41,6 +43,7 @@ func appendHead(b []byte, h *tidemark.Head, s *summary) []byte {
 	case trimmed:
 		version = trimmedVersion
 	}
+	version += flagIf(s.times.from != 0, timesStep)
 	flags |= flagIf(trimmed && version >= summaryVersion, flagTrimmed)
 	if h.Deleted {
 		flags |= flagDeleted
@@ -72,7 +75,7 @@ func decodeHead(key, record []byte) (tidemark.Head, error) {
 
 func decodeSummarized(key, record []byte) (tidemark.Head, summary, error) {
 	d := decoder{rest: record}
-	version, err := d.versionUpTo(headVersion, key)
+	version, err := d.versionUpTo(headVersion+timesStep, key)
 	if err != nil {
 		return tidemark.Head{}, summary{}, err
 	}
@@ -83,12 +86,12 @@ func decodeSummarized(key, record []byte) (tidemark.Head, summary, error) {
 		CreatedTime: d.time(), LastTime: d.time(), Digest: d.digest(),
 	}
 	var s summary
-	switch version {
-	case trimmedVersion:
+	switch {
+	case version == trimmedVersion:
 		flags := d.u8()
 		h.Deleted, h.TrimmedDigest = flags == flagDeleted, d.digest()
 		d.bad = d.bad || flags&^flagDeleted != 0
-	case summaryVersion, leanHeadVersion, quietHeadVersion, markedHeadVersion, headVersion:
+	case version >= summaryVersion:
 		flags := d.u8()
 		h.Deleted = flags&flagDeleted != 0
 		if flags&flagTrimmed != 0 {

@@ -25,6 +25,9 @@ func (b *Batch) extend(number uint64, seq tidemark.SeqID) (*summary, error) {
 	}
 	s := &row.summary
 	s.quiet = 0
+	if s.times.from == 0 && b.Level() >= ClientTimeLevel {
+		s.times.from = seq
+	}
 	if s.leanFrom == 0 && b.Level() >= LeanLevel {
 		s.leanFrom = seq
 		if seq > row.first {

@@ -236,6 +236,8 @@ func (b *Batch) PutReference(h *tidemark.Head, source *tidemark.Message, sourceN
 	}
 	if source.Revises != nil {
 		r.user, r.revision = revisions, true
+	} else {
+		b.indexClientTime(h.Number, &s.times, h.Last, source.ClientTime)
 	}
 	b.key = appendMessageKey(b.key[:0], h.Number, h.Last)
 	id := spell(r.id, s.isLean(h.Last))

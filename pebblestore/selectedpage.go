@@ -8,11 +8,13 @@ import (
 )
 
 // These bound the time of a read. A page ends early when it has made maxWork steps in the indexes, or when it has
-// read maxDroppedBytes of records in vain, each of which counts droppedRecordBytes more than its size.
+// read maxDroppedBytes of records in vain, each of which counts droppedRecordBytes more than its size, or
+// skippedRecordBytes if it was not decoded.
 const (
 	maxWork            = 50_000
 	maxDroppedBytes    = 8 << 20
 	droppedRecordBytes = 1 << 10
+	skippedRecordBytes = 1 << 7
 )
 
 // pager fills a page that selects entries, or has summaries.
@@ -113,35 +115,48 @@ func (p *pager) fill(seq tidemark.SeqID) (err error) {
 	return err
 }
 
-// message reads an entry. A few steps from the one before cost less than a lookup.
-func (p *pager) message(seq tidemark.SeqID) (tidemark.Message, error) {
-	v, h := p.view, &p.page.Head
-	v.ahead = min(p.Limit-len(p.page.Messages), max(len(p.page.Messages), 64))
+// record returns that of an entry, and leaves its key in the view. A few steps from the one before cost less than a
+// lookup.
+func (p *pager) record(seq tidemark.SeqID) ([]byte, error) {
+	v, number := p.view, p.page.Head.Number
 	near := p.previous != 0 && max(seq, p.previous)-min(seq, p.previous) <= seekSteps
 	work := p.work
 	defer func() { p.previous, p.work = seq, work }() // the limit and maxDroppedBytes bound these steps
-	if near && !v.isOpen(h.Number, seq) && p.records.reach(seq) == seq {
+	if near && !v.isOpen(number, seq) && p.records.reach(seq) == seq {
 		if record := p.records.value(); p.err == nil {
-			v.key = appendMessageKey(v.key[:0], h.Number, seq)
-			return v.decode(h.Timeline, v.key, firstOf(record))
+			v.key = appendMessageKey(v.key[:0], number, seq)
+			return firstOf(record), nil
 		}
 	}
 	if p.err != nil {
-		return tidemark.Message{}, p.err
+		return nil, p.err
 	}
-	return v.message(h.Timeline, h.Number, seq)
+	return v.record(number, seq)
 }
 
 // add adds an entry with what belongs beside it, drops it, or reports that the page ends before it.
 func (p *pager) add(seq tidemark.SeqID) (full bool, err error) {
 	page, v := p.page, p.view
-	if len(page.Messages) == p.Limit || p.dropped >= maxDroppedBytes {
+	// Most candidates after the last one with a wanted client time are none, so a full page looks at them too.
+	if full = len(page.Messages) == p.Limit; (full && p.ClientTimes == nil) || p.dropped >= maxDroppedBytes {
 		return true, nil
 	}
-	m, err := p.message(seq)
+	record, err := p.record(seq)
+	if err == nil && p.ClientTimes != nil && missesClientTimes(record, p.ClientTimes) {
+		p.dropped += skippedRecordBytes + len(record)
+		return false, nil
+	}
+	var m tidemark.Message
+	if err == nil {
+		v.ahead = min(p.Limit-len(page.Messages), max(len(page.Messages), 64))
+		m, err = v.decode(page.Head.Timeline, v.key, record)
+	}
 	if refused := isRefusedAsWithheld(err); (err == nil || refused) && !p.wants(&m, refused) {
 		p.dropped += droppedRecordBytes + m.Size()
 		return false, nil
+	}
+	if full {
+		return true, nil
 	}
 	var summary tidemark.MessageSummary
 	if err == nil && p.options.WithSummaries {

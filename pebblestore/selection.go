@@ -24,6 +24,8 @@ type selection struct {
 	revisions *seriesWalk
 	// redacted has the redacted messages, if they are to be left out.
 	redacted *seriesWalk
+	// byClientTime is nil unless the range has ClientTimes.
+	byClientTime *clientTimeWalk
 	// passed counts the turns since the last candidate or leap.
 	passed int
 	selectionFeatures
@@ -66,6 +68,9 @@ func (s *selection) begin(page *query.Page) (err error) {
 		key := appendMarkKey(nil, tableRedacted, page.Head.Number, everyone, markEntries, 0)
 		s.redacted = &seriesWalk{course: &s.course, key: key}
 	}
+	if r.ClientTimes != nil {
+		s.byClientTime = s.walkClientTimes(&s.entries, r.ClientTimes)
+	}
 	return s.onSelect(page)
 }
 
@@ -100,6 +105,11 @@ func (s *selection) needsClasses() bool {
 
 // pass returns seq if no index excludes that entry. Otherwise it returns a further one, and all before it are excluded.
 func (s *selection) pass(seq tidemark.SeqID) tidemark.SeqID {
+	if s.byClientTime != nil {
+		if first := s.byClientTime.pass(seq); first != seq {
+			return first
+		}
+	}
 	if s.sent != nil {
 		if first, _ := s.nearest(s.sent, seq); first != seq {
 			return first

@@ -44,6 +44,8 @@ type summary struct {
 	redacted openMarks
 	// senders are the users who sent the last messages, the newest first. An unused one has the ordinal 0.
 	senders [2]recentSender
+	// times is the open end of the index of client times; see clienttimes.go.
+	times clientTimes
 }
 
 // idPrefix is the beginning of a message id, filled with zeros. It has room for the time in a UUIDv7, a ULID or a
@@ -182,6 +184,9 @@ func (s *summary) flags() (flags byte) {
 }
 
 func (s *summary) append(b []byte) []byte {
+	if s.times.from != 0 {
+		b = s.times.append(b)
+	}
 	if s.redacted.count != 0 || s.delivers {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, s.redacted.block), s.redacted.count)
 		b = binary.AppendUvarint(b, uint64(s.quiet))
@@ -219,6 +224,10 @@ func (s *summary) append(b []byte) []byte {
 
 // summary reads the rest of the record.
 func (d *decoder) summary(flags, version byte) (s summary) {
+	if version > headVersion {
+		s.times = d.clientTimes()
+		version -= timesStep
+	}
 	switch version {
 	case markedHeadVersion, headVersion:
 		s.delivers = version == headVersion

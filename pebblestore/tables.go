@@ -68,6 +68,7 @@ const (
 	tableRemoval
 	tableKeptIDs
 	tableKeptQueue
+	tableClientTimes
 	tableEnd // not a table: the first byte that no key has
 )
 
@@ -242,6 +243,10 @@ func tables() [tableEnd]table {
 			describe: sequenced("kept ids up to entry %d"), check: (*checker).checkKeptIDs,
 		},
 		tableKeptQueue: {describe: named("item %x in the queue of kept ids")},
+		tableClientTimes: {
+			Table: asSeries, numbered: true, deleted: true, textless: true,
+			describe: describeClientTimesKey, check: (*checker).checkClientTimes,
+		},
 	}
 }
 

@@ -48,6 +48,7 @@ func (b *Batch) Trim(h *tidemark.Head, first tidemark.SeqID, references int) (me
 	if err := b.trimIndexes(h.Number, from, first); err != nil {
 		return 0, err
 	}
+	b.trimClientTimes(h.Number, &s.times, from, first)
 	if err := b.onTrim(h.Number, from, first, kept); err != nil {
 		return 0, err
 	}

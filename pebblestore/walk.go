@@ -103,6 +103,9 @@ func (c *checker) checkMessage(h *tidemark.Head, at *chain) error {
 		return damaged(key, "its server time is before that of the message before")
 	}
 	*at = chain{next: seq + 1, digest: digest, last: m.ServerTime, size: at.size + size}
+	if err := c.checkClientTime(h, &m); err != nil {
+		return err
+	}
 	user, counted := sentBy(&stored, r)
 	if sender := CountedUser(&m); resolved && m.Source != nil && !m.Source.Gone && !r.revision && sender != user {
 		return damaged(key, "it says that %q has sent it; its source was sent by %q", user, sender)
