@@ -29,6 +29,7 @@ func (s *Server) callUnary(
 		return handler(ctx, req)
 	}
 	method, start := s.metrics.methods[info.FullMethod], time.Now()
+	ofCaller, operating := ofClient(callContext(ctx), method.name), isOperating(info.FullMethod)
 	end := func(error) {}
 	defer func() {
 		if fault := recover(); fault != nil {
@@ -36,19 +37,23 @@ func (s *Server) callUnary(
 		}
 		end(err)
 		err = s.toldError(method.name, err)
-		s.metrics.done(method, status.Code(err), time.Since(start))
+		took := time.Since(start)
+		s.metrics.done(method, status.Code(err), took)
+		if !operating {
+			s.countLoad(ofCaller, method.name, req, took)
+		}
 		s.departures.ended(ctx, info.FullMethod, err)
 	}()
 	call := service.Call{
 		Bytes:     int64(proto.Size(req.(proto.Message))),
 		Always:    info.FullMethod == tidemarkv1.ClusterService_Status_FullMethodName,
-		Operating: isOperating(info.FullMethod),
+		Operating: operating,
 		AnyLevel:  isAboutCluster(info.FullMethod),
 	}
 	if call.IfHistoryOf, err = parseIfHistoryOf(ctx); err != nil {
 		return nil, err
 	}
-	bounded, ended, err := s.service.Begin(ofClient(callContext(ctx), method.name), call)
+	bounded, ended, err := s.service.Begin(ofCaller, call)
 	if err != nil {
 		return nil, err
 	}

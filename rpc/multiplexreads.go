@@ -106,7 +106,9 @@ func (r *readParts) around(
 		}
 		r.failures = errors.Join(r.failures, err)
 		err = s.toldError(method.name, err)
-		s.metrics.done(method, status.Code(err), time.Since(start))
+		took := time.Since(start)
+		s.metrics.done(method, status.Code(err), took)
+		s.countLoad(ctx, method.name, request, took)
 	}()
 	if !multiplex.SharesReadIndex(request) {
 		return nil, tidemark.Invalid("parts", "must be linearizable reads without acknowledgements")

@@ -21,6 +21,8 @@ const maxFrameSignatures = 4
 type frameWrite struct {
 	service.GroupedWrite
 	call *multiplex.Call
+	// request is the decoded request of call.
+	request any
 	// span is nil without a tracer.
 	span trace.Span
 }
@@ -91,12 +93,14 @@ func (w *frameWrite) parse() (err error) {
 	}
 	if w.call.GetMethod() == tidemarkv1.TimelineService_Append_FullMethodName {
 		request := &tidemarkv1.AppendRequest{}
+		w.request = request
 		if err = decodeStrictly(encoded, request); err == nil {
 			w.Append, err = parseAppend(request)
 		}
 		return err
 	}
 	request := &tidemarkv1.AckRequest{}
+	w.request = request
 	if err := decodeStrictly(encoded, request); err != nil {
 		return err
 	}
@@ -124,6 +128,7 @@ func (w *frameWrite) end(s *Server, took time.Duration) {
 	}
 	err = s.toldError(method.name, err)
 	s.metrics.done(method, status.Code(err), took)
+	s.countLoad(w.Context, method.name, w.request, took)
 	if w.span != nil {
 		endSpan(w.span, err)
 	}

@@ -22,6 +22,14 @@ func (s *Server) Status(ctx context.Context, req *tidemarkv1.StatusRequest) (*ti
 	if err := refuseUnknownFields(req); err != nil {
 		return nil, err
 	}
+	if req.GetBusiest() != 0 || req.GetBusiestOfNode() {
+		return s.statusWithBusiest(ctx, req)
+	}
+	reply, _ := s.status(ctx)
+	return reply, nil
+}
+
+func (s *Server) status(ctx context.Context) (*tidemarkv1.StatusResponse, []cluster.Member) {
 	var leaderJobs []jobs.Status
 	var unknown error
 	var asking sync.WaitGroup
@@ -51,7 +59,7 @@ func (s *Server) Status(ctx context.Context, req *tidemarkv1.StatusRequest) (*ti
 			}
 		}
 	}
-	return reply, nil
+	return reply, status.Members
 }
 
 func toStatusResponse(status *cluster.Status) *tidemarkv1.StatusResponse {

@@ -163,6 +163,8 @@ var callRules = []callRule{
 	{"ListTimelines", `{}`, ""},
 
 	{"Status", `{}`, ""},
+	{"Status", `{"busiest": 1}`, "audit"},
+	{"Status", `{"busiest": 1, "busiest_of_node": true}`, "audit"},
 	{"AddMember", `{"node_id": "DOOR", "raft_address": "127.0.0.1:1"}`, "member"},
 	{"RemoveMember", `{"node_id": "n8"}`, "member"},
 	{"PromoteMember", `{"node_id": "n8"}`, "member"},

@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/wire"
+	"tidemark/internal/overload/busiest"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -21,12 +22,13 @@ func (s *Server) Tail(stream tailServer) error {
 		return s.UnimplementedTimelineServiceServer.Tail(stream)
 	}
 	shares := slices.Contains(metadata.ValueFromIncomingContext(stream.Context(), wire.AcceptKey), wire.AcceptShared)
-	return s.service.Tail(withAccepted(stream.Context()), tailClient{stream, shares})
+	return s.service.Tail(withAccepted(stream.Context()), tailClient{s.service, stream, shares})
 }
 
 // tailClient is the service.TailClient of a gRPC stream.
 type tailClient struct {
-	stream tailServer
+	service *service.Service
+	stream  tailServer
 	// shares says that the client accepts wire.AcceptShared.
 	shares bool
 }
@@ -43,6 +45,7 @@ func (c tailClient) Receive() (r service.TailRequest, err error) {
 	if err != nil {
 		return r, err
 	}
+	c.service.CountLoad(c.stream.Context(), busiest.Call{Read: appendEach(nil, req.GetSubscribe())})
 	r = service.TailRequest{
 		Unsubscribe: req.GetUnsubscribe(), Credit: req.GetCredit(), Patient: c.shares,
 		Subscribe: make([]service.TailSubscription, len(req.GetSubscribe())),

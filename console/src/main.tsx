@@ -11,6 +11,7 @@ import { Outage } from "./outage.js";
 import { Access } from "./pages/access.js";
 import { Archive } from "./pages/archive.js";
 import { Backups } from "./pages/backups.js";
+import { Busiest } from "./pages/busiest.js";
 import { Changes } from "./pages/changes.js";
 import { Devices } from "./pages/devices.js";
 import { Hooks } from "./pages/hooks.js";
@@ -32,6 +33,7 @@ import { Show } from "./ui.js";
 const pages = new Map<string, [string, FunctionComponent<{ params: Params }>, string?]>([
   ["overview", ["Overview", Overview]],
   ["members", ["Members", Members]],
+  ["busiest", ["Busiest", Busiest]],
   ["timelines", ["Timelines", Timelines]],
   ["timeline", ["Timeline", Timeline, "timelines"]],
   ["conversations", ["Conversations", Conversations]],

@@ -49,6 +49,7 @@ after(() => Promise.all([browser?.close(), world.stop()]));
 const pages = [
   ["overview", /n\d leads, in term.*n3 (leader|voter) reachable.*expiry 0 – .* ago \d+ idle.*Restore point \d{4}-/, 2],
   ["members", /survives the loss of 1/, 1],
+  ["busiest", /All calls of the last minute: [\d,]+ reads?, .*Timelines .*Callers .*admin/, 1 / 3],
   ["timelines", /conv\/7 3 .*conv\/long 57/, 0],
   ["timeline?id=conv/7", /Redacts #3.*redacted.*masked.*beyond the newest 1,000.*alice#phone.*inbox\/bob/, 0],
   ["message?timeline=conv/7&seq=2", /Replicas 3 of 3.*Inboxes 2.*Stored by 1 of 2 alice#phone Read by 1 of 2/, 0],

@@ -3,6 +3,7 @@ package service
 import (
 	"time"
 
+	"tidemark"
 	"tidemark/internal/raftlog"
 )
 
@@ -13,6 +14,8 @@ type appendGroup struct {
 	// after it.
 	tag   uint64
 	count int
+	// timelines has the timeline of each append, or "" if the append could not be read.
+	timelines []string
 	// refused are those that were not proposed, in order.
 	refused []refusedAppend
 	// commands are the others, and bytes their size. pending is their outcome, or nil if there are
@@ -40,21 +43,22 @@ func (g *appendGroup) hasRoom(command []byte) bool {
 }
 
 // add adds an append that will be proposed.
-func (g *appendGroup) add(tag uint64, command []byte) {
+func (g *appendGroup) add(tag uint64, id tidemark.TimelineID, command []byte) {
 	g.commands = append(g.commands, command)
 	g.bytes += len(command)
-	g.enter(tag)
+	g.enter(tag, id)
 }
 
 // refuse adds an append that is only answered, in its place among the others.
-func (g *appendGroup) refuse(tag uint64, err error) {
+func (g *appendGroup) refuse(tag uint64, id tidemark.TimelineID, err error) {
 	g.refused = append(g.refused, refusedAppend{g.count, err})
-	g.enter(tag)
+	g.enter(tag, id)
 }
 
-func (g *appendGroup) enter(tag uint64) {
+func (g *appendGroup) enter(tag uint64, id tidemark.TimelineID) {
 	if g.count == 0 {
 		g.tag = tag
 	}
 	g.count++
+	g.timelines = append(g.timelines, string(id))
 }

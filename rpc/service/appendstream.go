@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/internal/overload/busiest"
 	"tidemark/internal/raftlog"
 	"tidemark/rpc/service/internal/check"
 )
@@ -155,12 +157,15 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		if err := a.acquire(received.Appends, received.Bytes); err != nil {
 			return a.end(err)
 		}
+		a.next.timelines = slices.Grow(a.next.timelines, int(received.Appends))
 	}
+	var id tidemark.TimelineID
 	err := received.Err
 	if err != nil && received.Last {
 		return a.end(err)
 	}
 	if err == nil {
+		id = received.Append.Draft.Timeline
 		err = Within("append", validateAppend(received.Append))
 	}
 	if err == nil {
@@ -170,10 +175,10 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 		}
 	}
 	if err != nil {
-		a.next.refuse(received.Tag, err)
+		a.next.refuse(received.Tag, id, err)
 		return received.More || a.propose(true)
 	}
-	if a.held.has(received.Append.Draft.Timeline) || a.service.slowTimed(received.Append) != nil {
+	if a.held.has(id) || a.service.slowTimed(received.Append) != nil {
 		return a.hold(received)
 	}
 	a.held.passed = true
@@ -185,7 +190,7 @@ func (a *appendStream) take(received *StreamedAppend) bool {
 	if !a.next.hasRoom(command) && !a.propose(false) {
 		return false
 	}
-	a.next.add(received.Tag, command)
+	a.next.add(received.Tag, id, command)
 	return received.More || a.propose(true)
 }
 
@@ -206,7 +211,7 @@ func (a *appendStream) takeFanOut(received *StreamedAppend) bool {
 	if !a.propose(false) {
 		return false
 	}
-	a.next.add(received.Tag, received.command())
+	a.next.add(received.Tag, received.Append.Draft.Timeline, received.command())
 	return a.propose(!received.More)
 }
 
@@ -231,8 +236,8 @@ func (a *appendStream) propose(whole bool) bool {
 	if whole {
 		group.room, a.room = a.room, room{}
 	}
+	group.proposed = time.Now()
 	if len(group.commands) > 0 {
-		group.proposed = time.Now()
 		group.pending = a.pipeline.ProposeAsync(group.commands...)
 	}
 	return a.pass(group)
@@ -337,12 +342,14 @@ func (a *appendStream) reply(group *appendGroup, patience *time.Timer) error {
 	var proposal raftlog.Proposal
 	var failure error
 	if group.pending != nil {
-		if proposal, failure = a.outcome(group, patience); failure != nil && !IsFinal(failure) {
-			return a.service.admission.countRefusal(failure)
-		}
+		proposal, failure = a.outcome(group, patience)
+	}
+	took := time.Since(group.proposed)
+	a.service.CountLoad(a.ctx, busiest.Call{Written: group.timelines, Took: took})
+	if failure != nil && !IsFinal(failure) {
+		return a.service.admission.countRefusal(failure)
 	}
 	a.traceGroup(group, &proposal)
-	took := time.Since(group.proposed)
 	refused, results := group.refused, proposal.Results
 	var w Written[fsm.AppendResult]
 	for i := range group.count {

@@ -132,7 +132,7 @@ func (h *heldAppends) propose(lane *heldLane) bool {
 			return a.end(tidemark.ErrStopping)
 		}
 		group := &appendGroup{proposed: time.Now()}
-		group.add(held.tag, held.command)
+		group.add(held.tag, lane.first.Draft.Timeline, held.command)
 		group.pending = a.pipeline.ProposeAsync(held.command)
 		if !a.pass(group) {
 			return false

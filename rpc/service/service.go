@@ -15,6 +15,7 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/lookout"
 	"tidemark/internal/overload"
+	"tidemark/internal/overload/busiest"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service/internal/tail"
@@ -86,6 +87,7 @@ type Service struct {
 	limits    Limits
 	admission *admission
 	meter     Meter
+	load      *busiest.Counter
 	logger    *slog.Logger
 
 	// The parts own all state. See makeParts.
@@ -127,7 +129,7 @@ func New(o Options) (*Service, error) {
 	}
 	s := &Service{
 		nodeID: o.NodeID, node: o.Node, store: o.Store, options: o, limits: o.Limits.withDefaults(),
-		meter: o.Meter, logger: o.Logger, stopping: make(chan struct{}),
+		meter: o.Meter, load: busiest.NewCounter(), logger: o.Logger, stopping: make(chan struct{}),
 	}
 	if o.Full != nil {
 		s.node = newSavingNode(&o)

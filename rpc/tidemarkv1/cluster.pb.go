@@ -529,7 +529,12 @@ func (x *Job) GetHeldReason() string {
 }
 
 type StatusRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Also asks for the busiest timelines and callers of the cluster: this many by reads, by writes and by time. It is at
+	// most 500, and needs the verb audit.
+	Busiest uint32 `protobuf:"varint,1,opt,name=busiest,proto3" json:"busiest,omitempty"`
+	// With busiest, the answer has only node_id and the load of the answering node.
+	BusiestOfNode bool `protobuf:"varint,2,opt,name=busiest_of_node,json=busiestOfNode,proto3" json:"busiest_of_node,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -562,6 +567,20 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *StatusRequest) GetBusiest() uint32 {
+	if x != nil {
+		return x.Busiest
+	}
+	return 0
+}
+
+func (x *StatusRequest) GetBusiestOfNode() bool {
+	if x != nil {
+		return x.BusiestOfNode
+	}
+	return false
 }
 
 type StatusResponse struct {
@@ -622,7 +641,9 @@ type StatusResponse struct {
 	Deadlines       []*Deadline       `protobuf:"bytes,31,rep,name=deadlines,proto3" json:"deadlines,omitempty"`
 	BackupSchedules []*BackupSchedule `protobuf:"bytes,32,rep,name=backup_schedules,json=backupSchedules,proto3" json:"backup_schedules,omitempty"`
 	// A backup that was reported as stored has every write that was acknowledged before this time. Absent if none was.
-	RestorePoint  *timestamppb.Timestamp `protobuf:"bytes,33,opt,name=restore_point,json=restorePoint,proto3" json:"restore_point,omitempty"`
+	RestorePoint *timestamppb.Timestamp `protobuf:"bytes,33,opt,name=restore_point,json=restorePoint,proto3" json:"restore_point,omitempty"`
+	// The load of the last minute, if the request has asked for it.
+	Busiest       *Busiest `protobuf:"bytes,34,opt,name=busiest,proto3" json:"busiest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -888,6 +909,213 @@ func (x *StatusResponse) GetRestorePoint() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *StatusResponse) GetBusiest() *Busiest {
+	if x != nil {
+		return x.Busiest
+	}
+	return nil
+}
+
+// Busiest is the load of the calls that have ended in the last 60 to 70 seconds. A forwarded call counts once. The
+// figures of a name are never too high. Among thousands of names, those of a quiet one can be too low.
+type Busiest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The timelines that are among the first by reads, by writes or by time. The most time comes first.
+	Timelines []*Load `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	// The callers, chosen and sorted in the same way. A caller is a principal, or a network if nobody signs in.
+	Callers []*Load `protobuf:"bytes,2,rep,name=callers,proto3" json:"callers,omitempty"`
+	// The exact sum of all calls. It has no name.
+	Total *Load `protobuf:"bytes,3,opt,name=total,proto3" json:"total,omitempty"`
+	// The members whose calls are not in these figures. The answer is partial unless this is empty.
+	Missing       []*MissingLoad `protobuf:"bytes,4,rep,name=missing,proto3" json:"missing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Busiest) Reset() {
+	*x = Busiest{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Busiest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Busiest) ProtoMessage() {}
+
+func (x *Busiest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Busiest.ProtoReflect.Descriptor instead.
+func (*Busiest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Busiest) GetTimelines() []*Load {
+	if x != nil {
+		return x.Timelines
+	}
+	return nil
+}
+
+func (x *Busiest) GetCallers() []*Load {
+	if x != nil {
+		return x.Callers
+	}
+	return nil
+}
+
+func (x *Busiest) GetTotal() *Load {
+	if x != nil {
+		return x.Total
+	}
+	return nil
+}
+
+func (x *Busiest) GetMissing() []*MissingLoad {
+	if x != nil {
+		return x.Missing
+	}
+	return nil
+}
+
+// Load is what the calls of a timeline or of a caller add up to, including those that have failed.
+type Load struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Each item of a call is one read or one write, such as an append of a batch or a timeline of a Sync. A subscription
+	// of a tail is one read, whatever it delivers.
+	Reads  uint64 `protobuf:"varint,2,opt,name=reads,proto3" json:"reads,omitempty"`
+	Writes uint64 `protobuf:"varint,3,opt,name=writes,proto3" json:"writes,omitempty"`
+	// How long the calls took, including their waits. The items of a call share its time equally.
+	Time          *durationpb.Duration `protobuf:"bytes,4,opt,name=time,proto3" json:"time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Load) Reset() {
+	*x = Load{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Load) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Load) ProtoMessage() {}
+
+func (x *Load) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Load.ProtoReflect.Descriptor instead.
+func (*Load) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Load) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Load) GetReads() uint64 {
+	if x != nil {
+		return x.Reads
+	}
+	return 0
+}
+
+func (x *Load) GetWrites() uint64 {
+	if x != nil {
+		return x.Writes
+	}
+	return 0
+}
+
+func (x *Load) GetTime() *durationpb.Duration {
+	if x != nil {
+		return x.Time
+	}
+	return nil
+}
+
+// MissingLoad is a member that has not reported its load.
+type MissingLoad struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// Why it has not, such as a version that does not count calls.
+	Reason        string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MissingLoad) Reset() {
+	*x = MissingLoad{}
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MissingLoad) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MissingLoad) ProtoMessage() {}
+
+func (x *MissingLoad) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MissingLoad.ProtoReflect.Descriptor instead.
+func (*MissingLoad) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *MissingLoad) GetNodeId() string {
+	if x != nil {
+		return x.NodeId
+	}
+	return ""
+}
+
+func (x *MissingLoad) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
 // SettingDifference is a setting with several values among the nodes. It does not have the values.
 type SettingDifference struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -903,7 +1131,7 @@ type SettingDifference struct {
 
 func (x *SettingDifference) Reset() {
 	*x = SettingDifference{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -915,7 +1143,7 @@ func (x *SettingDifference) String() string {
 func (*SettingDifference) ProtoMessage() {}
 
 func (x *SettingDifference) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[5]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -928,7 +1156,7 @@ func (x *SettingDifference) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettingDifference.ProtoReflect.Descriptor instead.
 func (*SettingDifference) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{5}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SettingDifference) GetFlag() string {
@@ -961,7 +1189,7 @@ type NodeGroup struct {
 
 func (x *NodeGroup) Reset() {
 	*x = NodeGroup{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -973,7 +1201,7 @@ func (x *NodeGroup) String() string {
 func (*NodeGroup) ProtoMessage() {}
 
 func (x *NodeGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[6]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -986,7 +1214,7 @@ func (x *NodeGroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeGroup.ProtoReflect.Descriptor instead.
 func (*NodeGroup) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{6}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *NodeGroup) GetNodeIds() []string {
@@ -1014,7 +1242,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1254,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1267,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Deadline) GetKind() string {
@@ -1087,7 +1315,7 @@ type ReportDeadlinesRequest struct {
 
 func (x *ReportDeadlinesRequest) Reset() {
 	*x = ReportDeadlinesRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1099,7 +1327,7 @@ func (x *ReportDeadlinesRequest) String() string {
 func (*ReportDeadlinesRequest) ProtoMessage() {}
 
 func (x *ReportDeadlinesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1112,7 +1340,7 @@ func (x *ReportDeadlinesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportDeadlinesRequest.ProtoReflect.Descriptor instead.
 func (*ReportDeadlinesRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ReportDeadlinesRequest) GetDeadlines() []*Deadline {
@@ -1130,7 +1358,7 @@ type ReportDeadlinesResponse struct {
 
 func (x *ReportDeadlinesResponse) Reset() {
 	*x = ReportDeadlinesResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1142,7 +1370,7 @@ func (x *ReportDeadlinesResponse) String() string {
 func (*ReportDeadlinesResponse) ProtoMessage() {}
 
 func (x *ReportDeadlinesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1155,7 +1383,7 @@ func (x *ReportDeadlinesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportDeadlinesResponse.ProtoReflect.Descriptor instead.
 func (*ReportDeadlinesResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
 // BackupSchedule is what the runs of one schedule have reported.
@@ -1176,7 +1404,7 @@ type BackupSchedule struct {
 
 func (x *BackupSchedule) Reset() {
 	*x = BackupSchedule{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1188,7 +1416,7 @@ func (x *BackupSchedule) String() string {
 func (*BackupSchedule) ProtoMessage() {}
 
 func (x *BackupSchedule) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[10]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1201,7 +1429,7 @@ func (x *BackupSchedule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupSchedule.ProtoReflect.Descriptor instead.
 func (*BackupSchedule) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *BackupSchedule) GetName() string {
@@ -1256,7 +1484,7 @@ type ReportBackupRequest struct {
 
 func (x *ReportBackupRequest) Reset() {
 	*x = ReportBackupRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1268,7 +1496,7 @@ func (x *ReportBackupRequest) String() string {
 func (*ReportBackupRequest) ProtoMessage() {}
 
 func (x *ReportBackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1281,7 +1509,7 @@ func (x *ReportBackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportBackupRequest.ProtoReflect.Descriptor instead.
 func (*ReportBackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReportBackupRequest) GetEvent() BackupEvent {
@@ -1336,7 +1564,7 @@ type ReportBackupResponse struct {
 
 func (x *ReportBackupResponse) Reset() {
 	*x = ReportBackupResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1348,7 +1576,7 @@ func (x *ReportBackupResponse) String() string {
 func (*ReportBackupResponse) ProtoMessage() {}
 
 func (x *ReportBackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1361,7 +1589,7 @@ func (x *ReportBackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportBackupResponse.ProtoReflect.Descriptor instead.
 func (*ReportBackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ReportBackupResponse) GetClusterTime() *timestamppb.Timestamp {
@@ -1383,7 +1611,7 @@ type ListUserErasuresRequest struct {
 
 func (x *ListUserErasuresRequest) Reset() {
 	*x = ListUserErasuresRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1395,7 +1623,7 @@ func (x *ListUserErasuresRequest) String() string {
 func (*ListUserErasuresRequest) ProtoMessage() {}
 
 func (x *ListUserErasuresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1408,7 +1636,7 @@ func (x *ListUserErasuresRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUserErasuresRequest.ProtoReflect.Descriptor instead.
 func (*ListUserErasuresRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ListUserErasuresRequest) GetPageSize() uint32 {
@@ -1437,7 +1665,7 @@ type ListUserErasuresResponse struct {
 
 func (x *ListUserErasuresResponse) Reset() {
 	*x = ListUserErasuresResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1449,7 +1677,7 @@ func (x *ListUserErasuresResponse) String() string {
 func (*ListUserErasuresResponse) ProtoMessage() {}
 
 func (x *ListUserErasuresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1462,7 +1690,7 @@ func (x *ListUserErasuresResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListUserErasuresResponse.ProtoReflect.Descriptor instead.
 func (*ListUserErasuresResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ListUserErasuresResponse) GetErasures() []*RunningUserErasure {
@@ -1499,7 +1727,7 @@ type RunningUserErasure struct {
 
 func (x *RunningUserErasure) Reset() {
 	*x = RunningUserErasure{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1511,7 +1739,7 @@ func (x *RunningUserErasure) String() string {
 func (*RunningUserErasure) ProtoMessage() {}
 
 func (x *RunningUserErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1524,7 +1752,7 @@ func (x *RunningUserErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RunningUserErasure.ProtoReflect.Descriptor instead.
 func (*RunningUserErasure) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RunningUserErasure) GetUser() string {
@@ -1561,7 +1789,7 @@ type LogPlace struct {
 
 func (x *LogPlace) Reset() {
 	*x = LogPlace{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1573,7 +1801,7 @@ func (x *LogPlace) String() string {
 func (*LogPlace) ProtoMessage() {}
 
 func (x *LogPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1586,7 +1814,7 @@ func (x *LogPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogPlace.ProtoReflect.Descriptor instead.
 func (*LogPlace) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LogPlace) GetClusterId() string {
@@ -1620,7 +1848,7 @@ type AddMemberRequest struct {
 
 func (x *AddMemberRequest) Reset() {
 	*x = AddMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1632,7 +1860,7 @@ func (x *AddMemberRequest) String() string {
 func (*AddMemberRequest) ProtoMessage() {}
 
 func (x *AddMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[17]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1645,7 +1873,7 @@ func (x *AddMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddMemberRequest.ProtoReflect.Descriptor instead.
 func (*AddMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AddMemberRequest) GetNodeId() string {
@@ -1671,7 +1899,7 @@ type AddMemberResponse struct {
 
 func (x *AddMemberResponse) Reset() {
 	*x = AddMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1683,7 +1911,7 @@ func (x *AddMemberResponse) String() string {
 func (*AddMemberResponse) ProtoMessage() {}
 
 func (x *AddMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[18]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1696,7 +1924,7 @@ func (x *AddMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddMemberResponse.ProtoReflect.Descriptor instead.
 func (*AddMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *AddMemberResponse) GetMembers() []*Member {
@@ -1715,7 +1943,7 @@ type RemoveMemberRequest struct {
 
 func (x *RemoveMemberRequest) Reset() {
 	*x = RemoveMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1727,7 +1955,7 @@ func (x *RemoveMemberRequest) String() string {
 func (*RemoveMemberRequest) ProtoMessage() {}
 
 func (x *RemoveMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[19]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1740,7 +1968,7 @@ func (x *RemoveMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMemberRequest.ProtoReflect.Descriptor instead.
 func (*RemoveMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *RemoveMemberRequest) GetNodeId() string {
@@ -1759,7 +1987,7 @@ type RemoveMemberResponse struct {
 
 func (x *RemoveMemberResponse) Reset() {
 	*x = RemoveMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1771,7 +1999,7 @@ func (x *RemoveMemberResponse) String() string {
 func (*RemoveMemberResponse) ProtoMessage() {}
 
 func (x *RemoveMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[20]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1784,7 +2012,7 @@ func (x *RemoveMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMemberResponse.ProtoReflect.Descriptor instead.
 func (*RemoveMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *RemoveMemberResponse) GetMembers() []*Member {
@@ -1803,7 +2031,7 @@ type PromoteMemberRequest struct {
 
 func (x *PromoteMemberRequest) Reset() {
 	*x = PromoteMemberRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1815,7 +2043,7 @@ func (x *PromoteMemberRequest) String() string {
 func (*PromoteMemberRequest) ProtoMessage() {}
 
 func (x *PromoteMemberRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[21]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1828,7 +2056,7 @@ func (x *PromoteMemberRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMemberRequest.ProtoReflect.Descriptor instead.
 func (*PromoteMemberRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *PromoteMemberRequest) GetNodeId() string {
@@ -1847,7 +2075,7 @@ type PromoteMemberResponse struct {
 
 func (x *PromoteMemberResponse) Reset() {
 	*x = PromoteMemberResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1859,7 +2087,7 @@ func (x *PromoteMemberResponse) String() string {
 func (*PromoteMemberResponse) ProtoMessage() {}
 
 func (x *PromoteMemberResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1872,7 +2100,7 @@ func (x *PromoteMemberResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMemberResponse.ProtoReflect.Descriptor instead.
 func (*PromoteMemberResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *PromoteMemberResponse) GetMembers() []*Member {
@@ -1890,7 +2118,7 @@ type ResetClockRequest struct {
 
 func (x *ResetClockRequest) Reset() {
 	*x = ResetClockRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1902,7 +2130,7 @@ func (x *ResetClockRequest) String() string {
 func (*ResetClockRequest) ProtoMessage() {}
 
 func (x *ResetClockRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[23]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1915,7 +2143,7 @@ func (x *ResetClockRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResetClockRequest.ProtoReflect.Descriptor instead.
 func (*ResetClockRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 type ResetClockResponse struct {
@@ -1931,7 +2159,7 @@ type ResetClockResponse struct {
 
 func (x *ResetClockResponse) Reset() {
 	*x = ResetClockResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1943,7 +2171,7 @@ func (x *ResetClockResponse) String() string {
 func (*ResetClockResponse) ProtoMessage() {}
 
 func (x *ResetClockResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[24]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1956,7 +2184,7 @@ func (x *ResetClockResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResetClockResponse.ProtoReflect.Descriptor instead.
 func (*ResetClockResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ResetClockResponse) GetMoved() *durationpb.Duration {
@@ -1990,7 +2218,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2002,7 +2230,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[25]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2015,7 +2243,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{25}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *TransferLeadershipRequest) GetNodeId() string {
@@ -2034,7 +2262,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2046,7 +2274,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[26]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2059,7 +2287,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{26}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TransferLeadershipResponse) GetLeaderId() string {
@@ -2081,7 +2309,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2093,7 +2321,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[27]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2106,7 +2334,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{27}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *DrainRequest) GetNodeId() string {
@@ -2133,7 +2361,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2145,7 +2373,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[28]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2158,7 +2386,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{28}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *DrainResponse) GetStreams() uint32 {
@@ -2176,7 +2404,7 @@ type TakeSnapshotRequest struct {
 
 func (x *TakeSnapshotRequest) Reset() {
 	*x = TakeSnapshotRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2188,7 +2416,7 @@ func (x *TakeSnapshotRequest) String() string {
 func (*TakeSnapshotRequest) ProtoMessage() {}
 
 func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[29]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2201,7 +2429,7 @@ func (x *TakeSnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotRequest.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{29}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{32}
 }
 
 type TakeSnapshotResponse struct {
@@ -2214,7 +2442,7 @@ type TakeSnapshotResponse struct {
 
 func (x *TakeSnapshotResponse) Reset() {
 	*x = TakeSnapshotResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2226,7 +2454,7 @@ func (x *TakeSnapshotResponse) String() string {
 func (*TakeSnapshotResponse) ProtoMessage() {}
 
 func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[30]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2239,7 +2467,7 @@ func (x *TakeSnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeSnapshotResponse.ProtoReflect.Descriptor instead.
 func (*TakeSnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{30}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TakeSnapshotResponse) GetIndex() uint64 {
@@ -2269,7 +2497,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2281,7 +2509,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[31]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2294,7 +2522,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{31}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *BackupRequest) GetAfter() *LogPlace {
@@ -2322,7 +2550,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2334,7 +2562,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[32]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2347,7 +2575,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{32}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *BackupResponse) GetChunk() []byte {
@@ -2375,7 +2603,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2387,7 +2615,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[33]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2400,7 +2628,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{33}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *AuditRequest) GetAuditId() string {
@@ -2498,7 +2726,7 @@ type AuditPart struct {
 
 func (x *AuditPart) Reset() {
 	*x = AuditPart{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2510,7 +2738,7 @@ func (x *AuditPart) String() string {
 func (*AuditPart) ProtoMessage() {}
 
 func (x *AuditPart) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[34]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2523,7 +2751,7 @@ func (x *AuditPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditPart.ProtoReflect.Descriptor instead.
 func (*AuditPart) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{34}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *AuditPart) GetAfterKey() []byte {
@@ -2559,7 +2787,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2571,7 +2799,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[35]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2584,7 +2812,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{35}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *AuditResponse) GetRecords() uint64 {
@@ -2650,7 +2878,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2662,7 +2890,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[36]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2675,7 +2903,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{36}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *EraseRequest) GetStep() isEraseRequest_Step {
@@ -2755,7 +2983,7 @@ type EraseResponse struct {
 
 func (x *EraseResponse) Reset() {
 	*x = EraseResponse{}
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2767,7 +2995,7 @@ func (x *EraseResponse) String() string {
 func (*EraseResponse) ProtoMessage() {}
 
 func (x *EraseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[37]
+	mi := &file_rpc_tidemarkv1_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2780,7 +3008,7 @@ func (x *EraseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseResponse.ProtoReflect.Descriptor instead.
 func (*EraseResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{37}
+	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *EraseResponse) GetIndex() uint64 {
@@ -2866,9 +3094,10 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"failingFor\x12\x18\n" +
 	"\afailure\x18\b \x01(\tR\afailure\x12\x1f\n" +
 	"\vheld_reason\x18\t \x01(\tR\n" +
-	"heldReason\"\x0f\n" +
-	"\rStatusRequest\"\xf9\n" +
-	"\n" +
+	"heldReason\"Q\n" +
+	"\rStatusRequest\x12\x18\n" +
+	"\abusiest\x18\x01 \x01(\rR\abusiest\x12&\n" +
+	"\x0fbusiest_of_node\x18\x02 \x01(\bR\rbusiestOfNode\"\xa9\v\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x12\n" +
@@ -2905,7 +3134,21 @@ const file_rpc_tidemarkv1_cluster_proto_rawDesc = "" +
 	"\x13setting_differences\x18\x1e \x03(\v2\x1e.tidemark.v1.SettingDifferenceR\x12settingDifferences\x123\n" +
 	"\tdeadlines\x18\x1f \x03(\v2\x15.tidemark.v1.DeadlineR\tdeadlines\x12F\n" +
 	"\x10backup_schedules\x18  \x03(\v2\x1b.tidemark.v1.BackupScheduleR\x0fbackupSchedules\x12?\n" +
-	"\rrestore_point\x18! \x01(\v2\x1a.google.protobuf.TimestampR\frestorePoint\"\x97\x01\n" +
+	"\rrestore_point\x18! \x01(\v2\x1a.google.protobuf.TimestampR\frestorePoint\x12.\n" +
+	"\abusiest\x18\" \x01(\v2\x14.tidemark.v1.BusiestR\abusiest\"\xc4\x01\n" +
+	"\aBusiest\x12/\n" +
+	"\ttimelines\x18\x01 \x03(\v2\x11.tidemark.v1.LoadR\ttimelines\x12+\n" +
+	"\acallers\x18\x02 \x03(\v2\x11.tidemark.v1.LoadR\acallers\x12'\n" +
+	"\x05total\x18\x03 \x01(\v2\x11.tidemark.v1.LoadR\x05total\x122\n" +
+	"\amissing\x18\x04 \x03(\v2\x18.tidemark.v1.MissingLoadR\amissing\"w\n" +
+	"\x04Load\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05reads\x18\x02 \x01(\x04R\x05reads\x12\x16\n" +
+	"\x06writes\x18\x03 \x01(\x04R\x06writes\x12-\n" +
+	"\x04time\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x04time\">\n" +
+	"\vMissingLoad\x12\x17\n" +
+	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"\x97\x01\n" +
 	"\x11SettingDifference\x12\x12\n" +
 	"\x04flag\x18\x01 \x01(\tR\x04flag\x12.\n" +
 	"\x06groups\x18\x02 \x03(\v2\x16.tidemark.v1.NodeGroupR\x06groups\x12>\n" +
@@ -3064,7 +3307,7 @@ func file_rpc_tidemarkv1_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_rpc_tidemarkv1_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
+var file_rpc_tidemarkv1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
 var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(MemberRole)(0),                    // 0: tidemark.v1.MemberRole
 	(BackupEvent)(0),                   // 1: tidemark.v1.BackupEvent
@@ -3073,119 +3316,128 @@ var file_rpc_tidemarkv1_cluster_proto_goTypes = []any{
 	(*Job)(nil),                        // 4: tidemark.v1.Job
 	(*StatusRequest)(nil),              // 5: tidemark.v1.StatusRequest
 	(*StatusResponse)(nil),             // 6: tidemark.v1.StatusResponse
-	(*SettingDifference)(nil),          // 7: tidemark.v1.SettingDifference
-	(*NodeGroup)(nil),                  // 8: tidemark.v1.NodeGroup
-	(*Deadline)(nil),                   // 9: tidemark.v1.Deadline
-	(*ReportDeadlinesRequest)(nil),     // 10: tidemark.v1.ReportDeadlinesRequest
-	(*ReportDeadlinesResponse)(nil),    // 11: tidemark.v1.ReportDeadlinesResponse
-	(*BackupSchedule)(nil),             // 12: tidemark.v1.BackupSchedule
-	(*ReportBackupRequest)(nil),        // 13: tidemark.v1.ReportBackupRequest
-	(*ReportBackupResponse)(nil),       // 14: tidemark.v1.ReportBackupResponse
-	(*ListUserErasuresRequest)(nil),    // 15: tidemark.v1.ListUserErasuresRequest
-	(*ListUserErasuresResponse)(nil),   // 16: tidemark.v1.ListUserErasuresResponse
-	(*RunningUserErasure)(nil),         // 17: tidemark.v1.RunningUserErasure
-	(*LogPlace)(nil),                   // 18: tidemark.v1.LogPlace
-	(*AddMemberRequest)(nil),           // 19: tidemark.v1.AddMemberRequest
-	(*AddMemberResponse)(nil),          // 20: tidemark.v1.AddMemberResponse
-	(*RemoveMemberRequest)(nil),        // 21: tidemark.v1.RemoveMemberRequest
-	(*RemoveMemberResponse)(nil),       // 22: tidemark.v1.RemoveMemberResponse
-	(*PromoteMemberRequest)(nil),       // 23: tidemark.v1.PromoteMemberRequest
-	(*PromoteMemberResponse)(nil),      // 24: tidemark.v1.PromoteMemberResponse
-	(*ResetClockRequest)(nil),          // 25: tidemark.v1.ResetClockRequest
-	(*ResetClockResponse)(nil),         // 26: tidemark.v1.ResetClockResponse
-	(*TransferLeadershipRequest)(nil),  // 27: tidemark.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 28: tidemark.v1.TransferLeadershipResponse
-	(*DrainRequest)(nil),               // 29: tidemark.v1.DrainRequest
-	(*DrainResponse)(nil),              // 30: tidemark.v1.DrainResponse
-	(*TakeSnapshotRequest)(nil),        // 31: tidemark.v1.TakeSnapshotRequest
-	(*TakeSnapshotResponse)(nil),       // 32: tidemark.v1.TakeSnapshotResponse
-	(*BackupRequest)(nil),              // 33: tidemark.v1.BackupRequest
-	(*BackupResponse)(nil),             // 34: tidemark.v1.BackupResponse
-	(*AuditRequest)(nil),               // 35: tidemark.v1.AuditRequest
-	(*AuditPart)(nil),                  // 36: tidemark.v1.AuditPart
-	(*AuditResponse)(nil),              // 37: tidemark.v1.AuditResponse
-	(*EraseRequest)(nil),               // 38: tidemark.v1.EraseRequest
-	(*EraseResponse)(nil),              // 39: tidemark.v1.EraseResponse
-	(*durationpb.Duration)(nil),        // 40: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),      // 41: google.protobuf.Timestamp
-	(*UserErasure)(nil),                // 42: tidemark.v1.UserErasure
+	(*Busiest)(nil),                    // 7: tidemark.v1.Busiest
+	(*Load)(nil),                       // 8: tidemark.v1.Load
+	(*MissingLoad)(nil),                // 9: tidemark.v1.MissingLoad
+	(*SettingDifference)(nil),          // 10: tidemark.v1.SettingDifference
+	(*NodeGroup)(nil),                  // 11: tidemark.v1.NodeGroup
+	(*Deadline)(nil),                   // 12: tidemark.v1.Deadline
+	(*ReportDeadlinesRequest)(nil),     // 13: tidemark.v1.ReportDeadlinesRequest
+	(*ReportDeadlinesResponse)(nil),    // 14: tidemark.v1.ReportDeadlinesResponse
+	(*BackupSchedule)(nil),             // 15: tidemark.v1.BackupSchedule
+	(*ReportBackupRequest)(nil),        // 16: tidemark.v1.ReportBackupRequest
+	(*ReportBackupResponse)(nil),       // 17: tidemark.v1.ReportBackupResponse
+	(*ListUserErasuresRequest)(nil),    // 18: tidemark.v1.ListUserErasuresRequest
+	(*ListUserErasuresResponse)(nil),   // 19: tidemark.v1.ListUserErasuresResponse
+	(*RunningUserErasure)(nil),         // 20: tidemark.v1.RunningUserErasure
+	(*LogPlace)(nil),                   // 21: tidemark.v1.LogPlace
+	(*AddMemberRequest)(nil),           // 22: tidemark.v1.AddMemberRequest
+	(*AddMemberResponse)(nil),          // 23: tidemark.v1.AddMemberResponse
+	(*RemoveMemberRequest)(nil),        // 24: tidemark.v1.RemoveMemberRequest
+	(*RemoveMemberResponse)(nil),       // 25: tidemark.v1.RemoveMemberResponse
+	(*PromoteMemberRequest)(nil),       // 26: tidemark.v1.PromoteMemberRequest
+	(*PromoteMemberResponse)(nil),      // 27: tidemark.v1.PromoteMemberResponse
+	(*ResetClockRequest)(nil),          // 28: tidemark.v1.ResetClockRequest
+	(*ResetClockResponse)(nil),         // 29: tidemark.v1.ResetClockResponse
+	(*TransferLeadershipRequest)(nil),  // 30: tidemark.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 31: tidemark.v1.TransferLeadershipResponse
+	(*DrainRequest)(nil),               // 32: tidemark.v1.DrainRequest
+	(*DrainResponse)(nil),              // 33: tidemark.v1.DrainResponse
+	(*TakeSnapshotRequest)(nil),        // 34: tidemark.v1.TakeSnapshotRequest
+	(*TakeSnapshotResponse)(nil),       // 35: tidemark.v1.TakeSnapshotResponse
+	(*BackupRequest)(nil),              // 36: tidemark.v1.BackupRequest
+	(*BackupResponse)(nil),             // 37: tidemark.v1.BackupResponse
+	(*AuditRequest)(nil),               // 38: tidemark.v1.AuditRequest
+	(*AuditPart)(nil),                  // 39: tidemark.v1.AuditPart
+	(*AuditResponse)(nil),              // 40: tidemark.v1.AuditResponse
+	(*EraseRequest)(nil),               // 41: tidemark.v1.EraseRequest
+	(*EraseResponse)(nil),              // 42: tidemark.v1.EraseResponse
+	(*durationpb.Duration)(nil),        // 43: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),      // 44: google.protobuf.Timestamp
+	(*UserErasure)(nil),                // 45: tidemark.v1.UserErasure
 }
 var file_rpc_tidemarkv1_cluster_proto_depIdxs = []int32{
 	0,  // 0: tidemark.v1.Member.role:type_name -> tidemark.v1.MemberRole
-	40, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
-	40, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
-	41, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
+	43, // 1: tidemark.v1.Member.clock_offset:type_name -> google.protobuf.Duration
+	43, // 2: tidemark.v1.Member.clock_error:type_name -> google.protobuf.Duration
+	44, // 3: tidemark.v1.Member.last_heard_at:type_name -> google.protobuf.Timestamp
 	3,  // 4: tidemark.v1.Member.transfer:type_name -> tidemark.v1.SnapshotTransfer
-	40, // 5: tidemark.v1.Member.standby_lag:type_name -> google.protobuf.Duration
-	41, // 6: tidemark.v1.SnapshotTransfer.started_at:type_name -> google.protobuf.Timestamp
-	40, // 7: tidemark.v1.Job.oldest_due_age:type_name -> google.protobuf.Duration
-	41, // 8: tidemark.v1.Job.last_success_at:type_name -> google.protobuf.Timestamp
-	40, // 9: tidemark.v1.Job.failing_for:type_name -> google.protobuf.Duration
+	43, // 5: tidemark.v1.Member.standby_lag:type_name -> google.protobuf.Duration
+	44, // 6: tidemark.v1.SnapshotTransfer.started_at:type_name -> google.protobuf.Timestamp
+	43, // 7: tidemark.v1.Job.oldest_due_age:type_name -> google.protobuf.Duration
+	44, // 8: tidemark.v1.Job.last_success_at:type_name -> google.protobuf.Timestamp
+	43, // 9: tidemark.v1.Job.failing_for:type_name -> google.protobuf.Duration
 	2,  // 10: tidemark.v1.StatusResponse.members:type_name -> tidemark.v1.Member
-	41, // 11: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
-	18, // 12: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
-	41, // 13: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	44, // 11: tidemark.v1.StatusResponse.started_at:type_name -> google.protobuf.Timestamp
+	21, // 12: tidemark.v1.StatusResponse.parent:type_name -> tidemark.v1.LogPlace
+	44, // 13: tidemark.v1.StatusResponse.cluster_time:type_name -> google.protobuf.Timestamp
 	4,  // 14: tidemark.v1.StatusResponse.jobs:type_name -> tidemark.v1.Job
-	7,  // 15: tidemark.v1.StatusResponse.setting_differences:type_name -> tidemark.v1.SettingDifference
-	9,  // 16: tidemark.v1.StatusResponse.deadlines:type_name -> tidemark.v1.Deadline
-	12, // 17: tidemark.v1.StatusResponse.backup_schedules:type_name -> tidemark.v1.BackupSchedule
-	41, // 18: tidemark.v1.StatusResponse.restore_point:type_name -> google.protobuf.Timestamp
-	8,  // 19: tidemark.v1.SettingDifference.groups:type_name -> tidemark.v1.NodeGroup
-	40, // 20: tidemark.v1.SettingDifference.unchanged_for:type_name -> google.protobuf.Duration
-	41, // 21: tidemark.v1.Deadline.issued_at:type_name -> google.protobuf.Timestamp
-	41, // 22: tidemark.v1.Deadline.expires_at:type_name -> google.protobuf.Timestamp
-	9,  // 23: tidemark.v1.ReportDeadlinesRequest.deadlines:type_name -> tidemark.v1.Deadline
-	40, // 24: tidemark.v1.BackupSchedule.every:type_name -> google.protobuf.Duration
-	41, // 25: tidemark.v1.BackupSchedule.restore_point:type_name -> google.protobuf.Timestamp
-	41, // 26: tidemark.v1.BackupSchedule.failed_at:type_name -> google.protobuf.Timestamp
-	41, // 27: tidemark.v1.BackupSchedule.due_at:type_name -> google.protobuf.Timestamp
-	1,  // 28: tidemark.v1.ReportBackupRequest.event:type_name -> tidemark.v1.BackupEvent
-	40, // 29: tidemark.v1.ReportBackupRequest.every:type_name -> google.protobuf.Duration
-	41, // 30: tidemark.v1.ReportBackupRequest.began_at:type_name -> google.protobuf.Timestamp
-	18, // 31: tidemark.v1.ReportBackupRequest.end:type_name -> tidemark.v1.LogPlace
-	41, // 32: tidemark.v1.ReportBackupResponse.cluster_time:type_name -> google.protobuf.Timestamp
-	17, // 33: tidemark.v1.ListUserErasuresResponse.erasures:type_name -> tidemark.v1.RunningUserErasure
-	42, // 34: tidemark.v1.RunningUserErasure.erasure:type_name -> tidemark.v1.UserErasure
-	2,  // 35: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
-	2,  // 36: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
-	2,  // 37: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
-	40, // 38: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
-	41, // 39: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
-	18, // 40: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
-	36, // 41: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
-	5,  // 42: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
-	19, // 43: tidemark.v1.ClusterService.AddMember:input_type -> tidemark.v1.AddMemberRequest
-	21, // 44: tidemark.v1.ClusterService.RemoveMember:input_type -> tidemark.v1.RemoveMemberRequest
-	23, // 45: tidemark.v1.ClusterService.PromoteMember:input_type -> tidemark.v1.PromoteMemberRequest
-	27, // 46: tidemark.v1.ClusterService.TransferLeadership:input_type -> tidemark.v1.TransferLeadershipRequest
-	29, // 47: tidemark.v1.ClusterService.Drain:input_type -> tidemark.v1.DrainRequest
-	25, // 48: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
-	31, // 49: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
-	33, // 50: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
-	35, // 51: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
-	38, // 52: tidemark.v1.ClusterService.Erase:input_type -> tidemark.v1.EraseRequest
-	15, // 53: tidemark.v1.ClusterService.ListUserErasures:input_type -> tidemark.v1.ListUserErasuresRequest
-	13, // 54: tidemark.v1.ClusterService.ReportBackup:input_type -> tidemark.v1.ReportBackupRequest
-	10, // 55: tidemark.v1.ClusterService.ReportDeadlines:input_type -> tidemark.v1.ReportDeadlinesRequest
-	6,  // 56: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
-	20, // 57: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
-	22, // 58: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
-	24, // 59: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
-	28, // 60: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
-	30, // 61: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
-	26, // 62: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
-	32, // 63: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
-	34, // 64: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
-	37, // 65: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
-	39, // 66: tidemark.v1.ClusterService.Erase:output_type -> tidemark.v1.EraseResponse
-	16, // 67: tidemark.v1.ClusterService.ListUserErasures:output_type -> tidemark.v1.ListUserErasuresResponse
-	14, // 68: tidemark.v1.ClusterService.ReportBackup:output_type -> tidemark.v1.ReportBackupResponse
-	11, // 69: tidemark.v1.ClusterService.ReportDeadlines:output_type -> tidemark.v1.ReportDeadlinesResponse
-	56, // [56:70] is the sub-list for method output_type
-	42, // [42:56] is the sub-list for method input_type
-	42, // [42:42] is the sub-list for extension type_name
-	42, // [42:42] is the sub-list for extension extendee
-	0,  // [0:42] is the sub-list for field type_name
+	10, // 15: tidemark.v1.StatusResponse.setting_differences:type_name -> tidemark.v1.SettingDifference
+	12, // 16: tidemark.v1.StatusResponse.deadlines:type_name -> tidemark.v1.Deadline
+	15, // 17: tidemark.v1.StatusResponse.backup_schedules:type_name -> tidemark.v1.BackupSchedule
+	44, // 18: tidemark.v1.StatusResponse.restore_point:type_name -> google.protobuf.Timestamp
+	7,  // 19: tidemark.v1.StatusResponse.busiest:type_name -> tidemark.v1.Busiest
+	8,  // 20: tidemark.v1.Busiest.timelines:type_name -> tidemark.v1.Load
+	8,  // 21: tidemark.v1.Busiest.callers:type_name -> tidemark.v1.Load
+	8,  // 22: tidemark.v1.Busiest.total:type_name -> tidemark.v1.Load
+	9,  // 23: tidemark.v1.Busiest.missing:type_name -> tidemark.v1.MissingLoad
+	43, // 24: tidemark.v1.Load.time:type_name -> google.protobuf.Duration
+	11, // 25: tidemark.v1.SettingDifference.groups:type_name -> tidemark.v1.NodeGroup
+	43, // 26: tidemark.v1.SettingDifference.unchanged_for:type_name -> google.protobuf.Duration
+	44, // 27: tidemark.v1.Deadline.issued_at:type_name -> google.protobuf.Timestamp
+	44, // 28: tidemark.v1.Deadline.expires_at:type_name -> google.protobuf.Timestamp
+	12, // 29: tidemark.v1.ReportDeadlinesRequest.deadlines:type_name -> tidemark.v1.Deadline
+	43, // 30: tidemark.v1.BackupSchedule.every:type_name -> google.protobuf.Duration
+	44, // 31: tidemark.v1.BackupSchedule.restore_point:type_name -> google.protobuf.Timestamp
+	44, // 32: tidemark.v1.BackupSchedule.failed_at:type_name -> google.protobuf.Timestamp
+	44, // 33: tidemark.v1.BackupSchedule.due_at:type_name -> google.protobuf.Timestamp
+	1,  // 34: tidemark.v1.ReportBackupRequest.event:type_name -> tidemark.v1.BackupEvent
+	43, // 35: tidemark.v1.ReportBackupRequest.every:type_name -> google.protobuf.Duration
+	44, // 36: tidemark.v1.ReportBackupRequest.began_at:type_name -> google.protobuf.Timestamp
+	21, // 37: tidemark.v1.ReportBackupRequest.end:type_name -> tidemark.v1.LogPlace
+	44, // 38: tidemark.v1.ReportBackupResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	20, // 39: tidemark.v1.ListUserErasuresResponse.erasures:type_name -> tidemark.v1.RunningUserErasure
+	45, // 40: tidemark.v1.RunningUserErasure.erasure:type_name -> tidemark.v1.UserErasure
+	2,  // 41: tidemark.v1.AddMemberResponse.members:type_name -> tidemark.v1.Member
+	2,  // 42: tidemark.v1.RemoveMemberResponse.members:type_name -> tidemark.v1.Member
+	2,  // 43: tidemark.v1.PromoteMemberResponse.members:type_name -> tidemark.v1.Member
+	43, // 44: tidemark.v1.ResetClockResponse.moved:type_name -> google.protobuf.Duration
+	44, // 45: tidemark.v1.ResetClockResponse.cluster_time:type_name -> google.protobuf.Timestamp
+	21, // 46: tidemark.v1.BackupRequest.after:type_name -> tidemark.v1.LogPlace
+	39, // 47: tidemark.v1.AuditRequest.part:type_name -> tidemark.v1.AuditPart
+	5,  // 48: tidemark.v1.ClusterService.Status:input_type -> tidemark.v1.StatusRequest
+	22, // 49: tidemark.v1.ClusterService.AddMember:input_type -> tidemark.v1.AddMemberRequest
+	24, // 50: tidemark.v1.ClusterService.RemoveMember:input_type -> tidemark.v1.RemoveMemberRequest
+	26, // 51: tidemark.v1.ClusterService.PromoteMember:input_type -> tidemark.v1.PromoteMemberRequest
+	30, // 52: tidemark.v1.ClusterService.TransferLeadership:input_type -> tidemark.v1.TransferLeadershipRequest
+	32, // 53: tidemark.v1.ClusterService.Drain:input_type -> tidemark.v1.DrainRequest
+	28, // 54: tidemark.v1.ClusterService.ResetClock:input_type -> tidemark.v1.ResetClockRequest
+	34, // 55: tidemark.v1.ClusterService.TakeSnapshot:input_type -> tidemark.v1.TakeSnapshotRequest
+	36, // 56: tidemark.v1.ClusterService.Backup:input_type -> tidemark.v1.BackupRequest
+	38, // 57: tidemark.v1.ClusterService.Audit:input_type -> tidemark.v1.AuditRequest
+	41, // 58: tidemark.v1.ClusterService.Erase:input_type -> tidemark.v1.EraseRequest
+	18, // 59: tidemark.v1.ClusterService.ListUserErasures:input_type -> tidemark.v1.ListUserErasuresRequest
+	16, // 60: tidemark.v1.ClusterService.ReportBackup:input_type -> tidemark.v1.ReportBackupRequest
+	13, // 61: tidemark.v1.ClusterService.ReportDeadlines:input_type -> tidemark.v1.ReportDeadlinesRequest
+	6,  // 62: tidemark.v1.ClusterService.Status:output_type -> tidemark.v1.StatusResponse
+	23, // 63: tidemark.v1.ClusterService.AddMember:output_type -> tidemark.v1.AddMemberResponse
+	25, // 64: tidemark.v1.ClusterService.RemoveMember:output_type -> tidemark.v1.RemoveMemberResponse
+	27, // 65: tidemark.v1.ClusterService.PromoteMember:output_type -> tidemark.v1.PromoteMemberResponse
+	31, // 66: tidemark.v1.ClusterService.TransferLeadership:output_type -> tidemark.v1.TransferLeadershipResponse
+	33, // 67: tidemark.v1.ClusterService.Drain:output_type -> tidemark.v1.DrainResponse
+	29, // 68: tidemark.v1.ClusterService.ResetClock:output_type -> tidemark.v1.ResetClockResponse
+	35, // 69: tidemark.v1.ClusterService.TakeSnapshot:output_type -> tidemark.v1.TakeSnapshotResponse
+	37, // 70: tidemark.v1.ClusterService.Backup:output_type -> tidemark.v1.BackupResponse
+	40, // 71: tidemark.v1.ClusterService.Audit:output_type -> tidemark.v1.AuditResponse
+	42, // 72: tidemark.v1.ClusterService.Erase:output_type -> tidemark.v1.EraseResponse
+	19, // 73: tidemark.v1.ClusterService.ListUserErasures:output_type -> tidemark.v1.ListUserErasuresResponse
+	17, // 74: tidemark.v1.ClusterService.ReportBackup:output_type -> tidemark.v1.ReportBackupResponse
+	14, // 75: tidemark.v1.ClusterService.ReportDeadlines:output_type -> tidemark.v1.ReportDeadlinesResponse
+	62, // [62:76] is the sub-list for method output_type
+	48, // [48:62] is the sub-list for method input_type
+	48, // [48:48] is the sub-list for extension type_name
+	48, // [48:48] is the sub-list for extension extendee
+	0,  // [0:48] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_cluster_proto_init() }
@@ -3194,13 +3446,13 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 		return
 	}
 	file_rpc_tidemarkv1_timeline_proto_init()
-	file_rpc_tidemarkv1_cluster_proto_msgTypes[33].OneofWrappers = []any{
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[36].OneofWrappers = []any{
 		(*AuditRequest_Arm)(nil),
 		(*AuditRequest_Advance)(nil),
 		(*AuditRequest_Part)(nil),
 		(*AuditRequest_End)(nil),
 	}
-	file_rpc_tidemarkv1_cluster_proto_msgTypes[36].OneofWrappers = []any{
+	file_rpc_tidemarkv1_cluster_proto_msgTypes[39].OneofWrappers = []any{
 		(*EraseRequest_Begin)(nil),
 		(*EraseRequest_Advance)(nil),
 		(*EraseRequest_Before)(nil),
@@ -3211,7 +3463,7 @@ func file_rpc_tidemarkv1_cluster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpc_tidemarkv1_cluster_proto_rawDesc), len(file_rpc_tidemarkv1_cluster_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   38,
+			NumMessages:   41,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -11,8 +11,8 @@ import (
 // packages, and only get their places here.
 func Commands(a *kit.App, backup, bench, console *cobra.Command) []*cobra.Command {
 	return []*cobra.Command{
-		statusCommand(a), memberCommand(a), leaderCommand(a), clockCommand(a), snapshotCommand(a), backup,
-		archiveCommand(a), eraseCommand(a), auditCommand(a), healthCommand(a), diagnoseCommand(a),
+		statusCommand(a), topCommand(a), memberCommand(a), leaderCommand(a), clockCommand(a), snapshotCommand(a),
+		backup, archiveCommand(a), eraseCommand(a), auditCommand(a), healthCommand(a), diagnoseCommand(a),
 		selftestCommand(a), bench, console, sessionCommand(a),
 	}
 }
