@@ -98,10 +98,14 @@ type Timeline struct {
 	// Count and Bytes are the number and the size of the messages that were not trimmed. There may
 	// be more entries between First and Last, because revision entries have a SeqID too.
 	Count, Bytes uint64
-	// CreatedTime is the server time of the first message ever, and LastTime that of the last one.
+	// CreatedTime is the server time of the first message ever, and LastTime that of the last entry.
+	// That entry may be an edit, a redaction or an expiry.
 	CreatedTime, LastTime time.Time
-	// Digest is the digest of the last message. TrimmedDigest is the digest of the last trimmed
-	// message, or zero if there is none.
+	// ActiveTime is the server time of the newest message that is not silent, or zero if the timeline
+	// holds none. Only Timeline, Timelines and TopTimelines return it.
+	ActiveTime time.Time
+	// Digest is the digest of the last entry. TrimmedDigest is the digest of the last trimmed
+	// entry, or zero if there is none.
 	Digest, TrimmedDigest tidemark.Digest
 	// Attributes are set by UpdateTimeline. Only Timeline, Timelines and UpdateTimeline return
 	// them.
@@ -277,6 +281,7 @@ func timelineOf(t *pb.Timeline) Timeline {
 		Bytes:       t.GetBytes(),
 		CreatedTime: timeOf(t.GetCreatedAt()),
 		LastTime:    timeOf(t.GetLastServerTime()),
+		ActiveTime:  timeOf(t.GetActiveAt()),
 		Digest:      digestOf(t.GetDigest()),
 
 		TrimmedDigest: digestOf(t.GetTrimmedDigest()),

@@ -376,6 +376,18 @@ func (v *view) onListHead(h *tidemark.Head) (err error) {
 	return err
 }
 
+// activeTime is query.TimelineInfo.ActiveTime. It follows from the counts, which timelines of every release have.
+func (v *view) activeTime(h *tidemark.Head) (tidemark.Time, error) {
+	switch seq, err := v.newestAloud(h, h.First, h.Last); {
+	case err != nil || seq == 0:
+		return tidemark.NoTime, err
+	case seq == h.Last:
+		return h.LastTime, nil
+	default:
+		return v.timeOf(h.Number, seq, atLatest)
+	}
+}
+
 // onCatchUp takes the place of pulling.read for a position with a query.CatchUp.
 func (p *pulling) onCatchUp(i, part int) error { return p.catchUp(i, part) }
 

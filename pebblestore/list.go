@@ -276,6 +276,9 @@ func (v *view) describe(d *query.TimelineInfo) (err error) {
 	if err = v.countOthers(&d.Head); err != nil {
 		return err
 	}
+	if d.ActiveTime, err = v.activeTime(&d.Head); err != nil {
+		return err
+	}
 	if d.Attributes, err = v.attributes(d.Head.Number); err != nil {
 		return err
 	}

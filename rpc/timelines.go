@@ -32,6 +32,7 @@ func toDescribed(d *query.TimelineInfo) *tidemarkv1.Timeline {
 	timeline := toTimeline(&d.Head)
 	timeline.Attributes = d.Attributes.Map()
 	timeline.ParticipantCount = d.Participants
+	timeline.ActiveAt = toTimestamp(d.ActiveTime)
 	return timeline
 }
 

@@ -164,7 +164,7 @@ func testTimelinesAreSortedAcrossPages(t *testing.T) {
 	for order, want := range map[pb.TimelineOrder]string{
 		pb.TimelineOrder_TIMELINE_ORDER_MESSAGES: "[conv/z conv/2 inbox/alice conv/1 inbox/alice/x]",
 		pb.TimelineOrder_TIMELINE_ORDER_BYTES:    "[conv/2 inbox/alice conv/z inbox/alice/x conv/1]",
-		pb.TimelineOrder_TIMELINE_ORDER_ACTIVITY: "[inbox/alice/x conv/2 inbox/alice conv/z conv/1]",
+		pb.TimelineOrder_TIMELINE_ORDER_ACTIVITY: "[conv/2 inbox/alice conv/z conv/1 inbox/alice/x]",
 	} {
 		var got []string
 		for request := (&pb.ListTimelinesRequest{Order: order, PageSize: 1}); len(got) < 10; {

@@ -430,6 +430,8 @@ export interface ResetClockResponse {
 }
 
 export interface StatusRequest {
+  busiest: number;
+  busiest_of_node: boolean;
 }
 
 export interface StatusResponse {
@@ -466,6 +468,7 @@ export interface StatusResponse {
   deadlines: Deadline[];
   backup_schedules: BackupSchedule[];
   restore_point?: string;
+  busiest?: Busiest;
 }
 
 export interface TakeSnapshotRequest {
@@ -1359,6 +1362,13 @@ export interface BackupSchedule {
   due_at?: string;
 }
 
+export interface Busiest {
+  timelines: Load[];
+  callers: Load[];
+  total?: Load;
+  missing: MissingLoad[];
+}
+
 export type SearchOrder =
   | "SEARCH_ORDER_UNSPECIFIED"
   | "SEARCH_ORDER_NEWEST"
@@ -1472,6 +1482,7 @@ export interface Timeline {
   trimmed_digest: string;
   attributes: Record<string, string>;
   participant_count: string;
+  active_at?: string;
 }
 
 export interface UserErasure {
@@ -1831,6 +1842,18 @@ export interface SnapshotTransfer {
 
 export interface NodeGroup {
   node_ids: string[];
+}
+
+export interface Load {
+  name: string;
+  reads: string;
+  writes: string;
+  time?: string;
+}
+
+export interface MissingLoad {
+  node_id: string;
+  reason: string;
 }
 
 export interface SnippetPart {

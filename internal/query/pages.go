@@ -221,6 +221,8 @@ type TimelineInfo struct {
 	Attributes tidemark.Attributes
 	// Participants is their number.
 	Participants uint64
+	// ActiveTime is the server time of the newest message that is not silent, or NoTime if the timeline holds none.
+	ActiveTime tidemark.Time
 }
 
 // TimelinePage is one page of timelines, in byte order of their ids.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"slices"
 
 	"tidemark"
 	"tidemark/internal/query"
@@ -28,14 +29,15 @@ type rank struct {
 	id    tidemark.TimelineID
 }
 
-func (o TimelineOrder) rank(h *tidemark.Head) rank {
+func (o TimelineOrder) rank(t *query.TimelineInfo) rank {
+	h := &t.Head
 	switch o {
 	case ByMessages:
 		return rank{int64(h.Count()), h.Timeline}
 	case ByBytes:
 		return rank{int64(h.Bytes), h.Timeline}
 	case ByActivity:
-		return rank{int64(h.LastTime), h.Timeline}
+		return rank{int64(t.ActiveTime), h.Timeline}
 	}
 	return rank{0, h.Timeline}
 }
@@ -75,7 +77,7 @@ func (v visibleTimelines) ranked(
 	if order == ByID {
 		page, err = v.page(ctx, after.id, limit)
 		for i := range page.Timelines {
-			ranks = append(ranks, order.rank(&page.Timelines[i].Head))
+			ranks = append(ranks, order.rank(&page.Timelines[i]))
 		}
 		return page, ranks, err
 	}
@@ -96,29 +98,53 @@ func (v visibleTimelines) ranked(
 	return page, ranks, nil
 }
 
+// boundsPerRank is how many heads are sorted at a time for each rank that is wanted.
+const boundsPerRank = 64
+
 // first returns the first n ranks after one.
+//
+// A bare head takes each entry for a message, so its count and its last time are only upper bounds. The exact values
+// cost look-ups. With the highest bounds first, few timelines need them, also where the ids rise with the time.
 func (v visibleTimelines) first(
 	ctx context.Context, order TimelineOrder, after rank, n int,
 ) (_ []rank, applied uint64, err error) {
-	var failed error
 	best := top.New(n, rank.compare)
-	applied, err = v.each(ctx, v.store.Heads, "", tidemark.MaxListItems, func(t *query.TimelineInfo) bool {
-		r := order.rank(&t.Head)
-		// The bare head counts all entries. That is an upper bound, so few timelines need the exact number.
-		if order == ByMessages && best.Admits(r) {
-			info, _, err := v.sight.Describe(r.id)
-			if err != nil {
-				if !isAbsent(err) {
-					failed = err
-				}
-				return failed == nil
+	var bounds []rank
+	settle := func() error {
+		slices.SortFunc(bounds, rank.compare)
+		for _, r := range bounds {
+			if !best.Admits(r) {
+				break
 			}
-			r = order.rank(&info.Head)
+			if order != ByBytes {
+				info, _, err := v.sight.Describe(r.id)
+				if isAbsent(err) {
+					continue
+				} else if err != nil {
+					return err
+				}
+				r = order.rank(&info)
+			}
+			if after.id == "" || after.compare(r) < 0 {
+				best.Add(r)
+			}
 		}
-		if after.id == "" || after.compare(r) < 0 {
-			best.Add(r)
+		bounds = bounds[:0]
+		return nil
+	}
+	var failed error
+	applied, err = v.each(ctx, v.store.Heads, "", tidemark.MaxListItems, func(t *query.TimelineInfo) bool {
+		t.ActiveTime = t.Head.LastTime
+		if r := order.rank(t); best.Admits(r) {
+			bounds = append(bounds, r)
 		}
-		return true
+		if len(bounds) == n*boundsPerRank {
+			failed = settle()
+		}
+		return failed == nil
 	})
-	return best.Sorted(), applied, errors.Join(err, failed)
+	if err = errors.Join(err, failed); err == nil {
+		err = settle()
+	}
+	return best.Sorted(), applied, err
 }

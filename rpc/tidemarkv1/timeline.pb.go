@@ -437,7 +437,7 @@ const (
 	TimelineOrder_TIMELINE_ORDER_MESSAGES TimelineOrder = 1
 	// By Timeline.bytes.
 	TimelineOrder_TIMELINE_ORDER_BYTES TimelineOrder = 2
-	// By Timeline.last_server_time.
+	// By Timeline.active_at. Timelines without it come last.
 	TimelineOrder_TIMELINE_ORDER_ACTIVITY TimelineOrder = 3
 )
 
@@ -3452,20 +3452,24 @@ type Timeline struct {
 	// gone, have a SeqId and are none.
 	Count uint64 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
 	// Of the messages. Entries of an inbox count nothing.
-	Bytes          uint64                 `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	CreatedAt      *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
+	Bytes     uint64                 `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
+	// The server time of the last entry, which may be an edit, a redaction or an expiry.
 	LastServerTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=last_server_time,json=lastServerTime,proto3" json:"last_server_time,omitempty"`
-	// That of the last message.
+	// The digest of the last entry.
 	Digest []byte `protobuf:"bytes,8,opt,name=digest,proto3" json:"digest,omitempty"`
-	// That of the message before first_seq_id, if that is above 1: what is retained can
+	// The digest of the entry before first_seq_id, if that is above 1: what is retained can
 	// still be verified from its start.
 	TrimmedDigest []byte `protobuf:"bytes,9,opt,name=trimmed_digest,json=trimmedDigest,proto3" json:"trimmed_digest,omitempty"`
 	// Only in the answers of GetTimeline, ListTimelines and UpdateTimeline.
 	Attributes map[string]string `protobuf:"bytes,10,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// How many participants it has. Only in the answers of GetTimeline and ListTimelines.
 	ParticipantCount uint64 `protobuf:"varint,11,opt,name=participant_count,json=participantCount,proto3" json:"participant_count,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The server time of the newest message that is not silent; absent if the timeline holds none. No edit, redaction,
+	// expiry or reaction changes it. Only in the answers of GetTimeline and ListTimelines.
+	ActiveAt      *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Timeline) Reset() {
@@ -3573,6 +3577,13 @@ func (x *Timeline) GetParticipantCount() uint64 {
 		return x.ParticipantCount
 	}
 	return 0
+}
+
+func (x *Timeline) GetActiveAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ActiveAt
+	}
+	return nil
 }
 
 // Gap stands for reactions that were not delivered, so that a reader can go on without them.
@@ -13918,7 +13929,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x0funread_mentions\x18\f \x01(\x04R\x0eunreadMentions\x12-\n" +
 	"\x13next_mention_seq_id\x18\r \x01(\x04R\x10nextMentionSeqId\x12\x1e\n" +
 	"\vfrom_seq_id\x18\x0e \x01(\x04R\tfromSeqIdB\t\n" +
-	"\a_unread\"\x87\x04\n" +
+	"\a_unread\"\xc0\x04\n" +
 	"\bTimeline\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -13935,7 +13946,8 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"attributes\x18\n" +
 	" \x03(\v2%.tidemark.v1.Timeline.AttributesEntryR\n" +
 	"attributes\x12+\n" +
-	"\x11participant_count\x18\v \x01(\x04R\x10participantCount\x1a=\n" +
+	"\x11participant_count\x18\v \x01(\x04R\x10participantCount\x127\n" +
+	"\tactive_at\x18\f \x01(\v2\x1a.google.protobuf.TimestampR\bactiveAt\x1a=\n" +
 	"\x0fAttributesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"?\n" +
@@ -15150,223 +15162,224 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	167, // 62: tidemark.v1.Timeline.created_at:type_name -> google.protobuf.Timestamp
 	167, // 63: tidemark.v1.Timeline.last_server_time:type_name -> google.protobuf.Timestamp
 	160, // 64: tidemark.v1.Timeline.attributes:type_name -> tidemark.v1.Timeline.AttributesEntry
-	167, // 65: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
-	11,  // 66: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
-	43,  // 67: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	13,  // 68: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
-	44,  // 69: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
-	161, // 70: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
-	44,  // 71: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
-	11,  // 72: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
-	47,  // 73: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
-	48,  // 74: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
-	49,  // 75: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	13,  // 76: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
-	44,  // 77: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
-	51,  // 78: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
-	44,  // 79: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	15,  // 80: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
-	10,  // 81: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
-	167, // 82: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
-	60,  // 83: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	15,  // 84: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
-	35,  // 85: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
-	63,  // 86: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
-	15,  // 87: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
-	66,  // 88: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
-	52,  // 89: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
-	10,  // 90: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
-	79,  // 91: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
-	139, // 92: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
-	167, // 93: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
-	103, // 94: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
-	10,  // 95: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
-	162, // 96: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
-	4,   // 97: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	15,  // 98: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
-	3,   // 99: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
-	34,  // 100: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
-	52,  // 101: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
-	45,  // 102: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
-	72,  // 103: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
-	73,  // 104: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
-	74,  // 105: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
-	15,  // 106: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
-	4,   // 107: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
-	167, // 108: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
-	81,  // 109: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	4,   // 110: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
-	82,  // 111: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
-	11,  // 112: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
-	81,  // 113: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	80,  // 114: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	13,  // 115: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	15,  // 116: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
-	79,  // 117: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
-	80,  // 118: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	87,  // 119: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
-	90,  // 120: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
-	95,  // 121: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
-	95,  // 122: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
-	5,   // 123: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
-	167, // 124: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
-	167, // 125: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
-	163, // 126: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
-	35,  // 127: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	10,  // 128: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
-	103, // 129: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
-	34,  // 130: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
-	104, // 131: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
-	101, // 132: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
-	100, // 133: tidemark.v1.ExplainResponse.user:type_name -> tidemark.v1.ExplainedUser
-	6,   // 134: tidemark.v1.ExplainedUser.reach:type_name -> tidemark.v1.Reach
-	103, // 135: tidemark.v1.ExplainedUser.inbox:type_name -> tidemark.v1.InboxEntry
-	102, // 136: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
-	106, // 137: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
-	164, // 138: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
-	167, // 139: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
-	35,  // 140: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
-	168, // 141: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
-	168, // 142: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
-	168, // 143: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
-	168, // 144: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
-	110, // 145: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
-	110, // 146: tidemark.v1.SetPolicyRequest.together_with:type_name -> tidemark.v1.Policy
-	113, // 147: tidemark.v1.SetPolicyResponse.losses:type_name -> tidemark.v1.TimelineLoss
-	10,  // 148: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
-	10,  // 149: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
-	115, // 150: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
-	35,  // 151: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 152: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
-	110, // 153: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
-	35,  // 154: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 155: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
-	35,  // 156: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 157: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
-	7,   // 158: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
-	35,  // 159: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
-	4,   // 160: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
-	167, // 161: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
-	165, // 162: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
-	167, // 163: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
-	67,  // 164: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
-	8,   // 165: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
-	147, // 166: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
-	167, // 167: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
-	81,  // 168: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
-	167, // 169: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
-	166, // 170: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
-	145, // 171: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
-	8,   // 172: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
-	127, // 173: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
-	45,  // 174: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	15,  // 175: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	125, // 176: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	126, // 177: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	52,  // 178: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	15,  // 179: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
-	125, // 180: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
-	126, // 181: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
-	52,  // 182: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
-	135, // 183: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	15,  // 184: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
-	146, // 185: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
-	137, // 186: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
-	52,  // 187: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
-	126, // 188: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
-	138, // 189: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
-	9,   // 190: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
-	8,   // 191: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	15,  // 192: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
-	142, // 193: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
-	143, // 194: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	144, // 195: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
-	142, // 196: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
-	148, // 197: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
-	167, // 198: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
-	10,  // 199: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	15,  // 200: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
-	148, // 201: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	15,  // 202: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
-	11,  // 203: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	14,  // 204: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	18,  // 205: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	27,  // 206: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	31,  // 207: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
-	41,  // 208: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
-	46,  // 209: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
-	53,  // 210: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
-	59,  // 211: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
-	98,  // 212: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
-	105, // 213: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
-	64,  // 214: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
-	68,  // 215: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
-	70,  // 216: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
-	75,  // 217: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
-	77,  // 218: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
-	83,  // 219: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
-	85,  // 220: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
-	128, // 221: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
-	130, // 222: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
-	132, // 223: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
-	134, // 224: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
-	140, // 225: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
-	149, // 226: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
-	151, // 227: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
-	153, // 228: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
-	88,  // 229: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
-	91,  // 230: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
-	93,  // 231: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
-	96,  // 232: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
-	108, // 233: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
-	119, // 234: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
-	111, // 235: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
-	117, // 236: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
-	114, // 237: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
-	121, // 238: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
-	123, // 239: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	13,  // 240: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	17,  // 241: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	20,  // 242: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	29,  // 243: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	33,  // 244: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
-	42,  // 245: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
-	50,  // 246: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
-	54,  // 247: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
-	61,  // 248: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
-	99,  // 249: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
-	107, // 250: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
-	65,  // 251: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
-	69,  // 252: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
-	71,  // 253: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
-	76,  // 254: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
-	78,  // 255: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
-	84,  // 256: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
-	86,  // 257: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
-	129, // 258: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
-	131, // 259: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
-	133, // 260: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
-	136, // 261: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
-	141, // 262: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
-	150, // 263: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
-	152, // 264: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
-	154, // 265: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
-	89,  // 266: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
-	92,  // 267: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
-	94,  // 268: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
-	97,  // 269: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
-	109, // 270: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
-	120, // 271: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
-	112, // 272: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
-	118, // 273: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
-	116, // 274: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
-	122, // 275: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
-	124, // 276: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
-	240, // [240:277] is the sub-list for method output_type
-	203, // [203:240] is the sub-list for method input_type
-	203, // [203:203] is the sub-list for extension type_name
-	203, // [203:203] is the sub-list for extension extendee
-	0,   // [0:203] is the sub-list for field type_name
+	167, // 65: tidemark.v1.Timeline.active_at:type_name -> google.protobuf.Timestamp
+	167, // 66: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
+	11,  // 67: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
+	43,  // 68: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
+	13,  // 69: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	44,  // 70: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
+	161, // 71: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
+	44,  // 72: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
+	11,  // 73: tidemark.v1.AppendStreamRequest.append:type_name -> tidemark.v1.AppendRequest
+	47,  // 74: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
+	48,  // 75: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
+	49,  // 76: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
+	13,  // 77: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	44,  // 78: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
+	51,  // 79: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
+	44,  // 80: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
+	15,  // 81: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	10,  // 82: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
+	167, // 83: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
+	60,  // 84: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
+	15,  // 85: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	35,  // 86: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
+	63,  // 87: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
+	15,  // 88: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	66,  // 89: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
+	52,  // 90: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
+	10,  // 91: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
+	79,  // 92: tidemark.v1.Change.participant:type_name -> tidemark.v1.Participant
+	139, // 93: tidemark.v1.Change.dialog:type_name -> tidemark.v1.DialogChange
+	167, // 94: tidemark.v1.Change.changed_at:type_name -> google.protobuf.Timestamp
+	103, // 95: tidemark.v1.Change.inboxes:type_name -> tidemark.v1.InboxEntry
+	10,  // 96: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
+	162, // 97: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
+	4,   // 98: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
+	15,  // 99: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	3,   // 100: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
+	34,  // 101: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
+	52,  // 102: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
+	45,  // 103: tidemark.v1.ListCursorsResponse.failed:type_name -> tidemark.v1.TimelineError
+	72,  // 104: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
+	73,  // 105: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
+	74,  // 106: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
+	15,  // 107: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	4,   // 108: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
+	167, // 109: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
+	81,  // 110: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	4,   // 111: tidemark.v1.Join.role:type_name -> tidemark.v1.ParticipantRole
+	82,  // 112: tidemark.v1.SetParticipantsRequest.add:type_name -> tidemark.v1.Join
+	11,  // 113: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
+	81,  // 114: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	80,  // 115: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	13,  // 116: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	15,  // 117: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	79,  // 118: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
+	80,  // 119: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
+	87,  // 120: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
+	90,  // 121: tidemark.v1.FindUserResponse.traces:type_name -> tidemark.v1.UserTrace
+	95,  // 122: tidemark.v1.EraseUserResponse.erasure:type_name -> tidemark.v1.UserErasure
+	95,  // 123: tidemark.v1.GetUserErasureResponse.erasure:type_name -> tidemark.v1.UserErasure
+	5,   // 124: tidemark.v1.UserErasure.state:type_name -> tidemark.v1.UserErasureState
+	167, // 125: tidemark.v1.UserErasure.started_at:type_name -> google.protobuf.Timestamp
+	167, // 126: tidemark.v1.UserErasure.ended_at:type_name -> google.protobuf.Timestamp
+	163, // 127: tidemark.v1.UpdateTimelineRequest.set:type_name -> tidemark.v1.UpdateTimelineRequest.SetEntry
+	35,  // 128: tidemark.v1.UpdateTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	10,  // 129: tidemark.v1.ExplainResponse.message:type_name -> tidemark.v1.Message
+	103, // 130: tidemark.v1.ExplainResponse.inboxes:type_name -> tidemark.v1.InboxEntry
+	34,  // 131: tidemark.v1.ExplainResponse.cursors:type_name -> tidemark.v1.Cursor
+	104, // 132: tidemark.v1.ExplainResponse.replicas:type_name -> tidemark.v1.Replica
+	101, // 133: tidemark.v1.ExplainResponse.pushed_to:type_name -> tidemark.v1.Session
+	100, // 134: tidemark.v1.ExplainResponse.user:type_name -> tidemark.v1.ExplainedUser
+	6,   // 135: tidemark.v1.ExplainedUser.reach:type_name -> tidemark.v1.Reach
+	103, // 136: tidemark.v1.ExplainedUser.inbox:type_name -> tidemark.v1.InboxEntry
+	102, // 137: tidemark.v1.Session.subscriptions:type_name -> tidemark.v1.Pushed
+	106, // 138: tidemark.v1.ReviseRequest.content:type_name -> tidemark.v1.RevisedContent
+	164, // 139: tidemark.v1.RevisedContent.attributes:type_name -> tidemark.v1.RevisedContent.AttributesEntry
+	167, // 140: tidemark.v1.ReviseResponse.server_time:type_name -> google.protobuf.Timestamp
+	35,  // 141: tidemark.v1.TrimResponse.timeline:type_name -> tidemark.v1.Timeline
+	168, // 142: tidemark.v1.Policy.max_age:type_name -> google.protobuf.Duration
+	168, // 143: tidemark.v1.Policy.cursor_max_idle:type_name -> google.protobuf.Duration
+	168, // 144: tidemark.v1.Policy.compact_revisions_after:type_name -> google.protobuf.Duration
+	168, // 145: tidemark.v1.Policy.archive_after:type_name -> google.protobuf.Duration
+	110, // 146: tidemark.v1.SetPolicyRequest.policy:type_name -> tidemark.v1.Policy
+	110, // 147: tidemark.v1.SetPolicyRequest.together_with:type_name -> tidemark.v1.Policy
+	113, // 148: tidemark.v1.SetPolicyResponse.losses:type_name -> tidemark.v1.TimelineLoss
+	10,  // 149: tidemark.v1.ImportRequest.items:type_name -> tidemark.v1.Message
+	10,  // 150: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
+	115, // 151: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
+	35,  // 152: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 153: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	110, // 154: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
+	35,  // 155: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 156: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	35,  // 157: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
+	15,  // 158: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	7,   // 159: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
+	35,  // 160: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
+	4,   // 161: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
+	167, // 162: tidemark.v1.Dialog.muted_until:type_name -> google.protobuf.Timestamp
+	165, // 163: tidemark.v1.Dialog.attributes:type_name -> tidemark.v1.Dialog.AttributesEntry
+	167, // 164: tidemark.v1.Dialog.active_at:type_name -> google.protobuf.Timestamp
+	67,  // 165: tidemark.v1.Dialog.preview:type_name -> tidemark.v1.Preview
+	8,   // 166: tidemark.v1.Dialog.notification_level:type_name -> tidemark.v1.NotificationLevel
+	147, // 167: tidemark.v1.Dialog.threads:type_name -> tidemark.v1.DialogThreads
+	167, // 168: tidemark.v1.Dialog.joined_at:type_name -> google.protobuf.Timestamp
+	81,  // 169: tidemark.v1.Dialog.reaction_limits:type_name -> tidemark.v1.ReactionLimits
+	167, // 170: tidemark.v1.DialogUpdate.muted_until:type_name -> google.protobuf.Timestamp
+	166, // 171: tidemark.v1.DialogUpdate.set_attributes:type_name -> tidemark.v1.DialogUpdate.SetAttributesEntry
+	145, // 172: tidemark.v1.DialogUpdate.read_tags:type_name -> tidemark.v1.TagMark
+	8,   // 173: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
+	127, // 174: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
+	45,  // 175: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
+	15,  // 176: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	125, // 177: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	126, // 178: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 179: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
+	15,  // 180: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	125, // 181: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
+	126, // 182: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
+	52,  // 183: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
+	135, // 184: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
+	15,  // 185: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	146, // 186: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
+	137, // 187: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
+	52,  // 188: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
+	126, // 189: tidemark.v1.UserUnread.totals:type_name -> tidemark.v1.UnreadTotals
+	138, // 190: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
+	9,   // 191: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
+	8,   // 192: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
+	15,  // 193: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	142, // 194: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
+	143, // 195: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	144, // 196: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
+	142, // 197: tidemark.v1.MessageSummary.replies:type_name -> tidemark.v1.TagCount
+	148, // 198: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
+	167, // 199: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
+	10,  // 200: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
+	15,  // 201: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	148, // 202: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
+	15,  // 203: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	11,  // 204: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
+	14,  // 205: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	18,  // 206: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	27,  // 207: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	31,  // 208: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	41,  // 209: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
+	46,  // 210: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
+	53,  // 211: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
+	59,  // 212: tidemark.v1.TimelineService.Verify:input_type -> tidemark.v1.VerifyRequest
+	98,  // 213: tidemark.v1.TimelineService.Explain:input_type -> tidemark.v1.ExplainRequest
+	105, // 214: tidemark.v1.TimelineService.Revise:input_type -> tidemark.v1.ReviseRequest
+	64,  // 215: tidemark.v1.TimelineService.Changes:input_type -> tidemark.v1.ChangesRequest
+	68,  // 216: tidemark.v1.TimelineService.DeleteCursors:input_type -> tidemark.v1.DeleteCursorsRequest
+	70,  // 217: tidemark.v1.TimelineService.ListCursors:input_type -> tidemark.v1.ListCursorsRequest
+	75,  // 218: tidemark.v1.TimelineService.SetRecipients:input_type -> tidemark.v1.SetRecipientsRequest
+	77,  // 219: tidemark.v1.TimelineService.ListRecipients:input_type -> tidemark.v1.ListRecipientsRequest
+	83,  // 220: tidemark.v1.TimelineService.SetParticipants:input_type -> tidemark.v1.SetParticipantsRequest
+	85,  // 221: tidemark.v1.TimelineService.ListParticipants:input_type -> tidemark.v1.ListParticipantsRequest
+	128, // 222: tidemark.v1.TimelineService.UpdateDialogs:input_type -> tidemark.v1.UpdateDialogsRequest
+	130, // 223: tidemark.v1.TimelineService.ListDialogs:input_type -> tidemark.v1.ListDialogsRequest
+	132, // 224: tidemark.v1.TimelineService.SyncDialogs:input_type -> tidemark.v1.SyncDialogsRequest
+	134, // 225: tidemark.v1.TimelineService.GetUnread:input_type -> tidemark.v1.GetUnreadRequest
+	140, // 226: tidemark.v1.TimelineService.CountTags:input_type -> tidemark.v1.CountTagsRequest
+	149, // 227: tidemark.v1.TimelineService.ListThreads:input_type -> tidemark.v1.ListThreadsRequest
+	151, // 228: tidemark.v1.TimelineService.UpdateBlocks:input_type -> tidemark.v1.UpdateBlocksRequest
+	153, // 229: tidemark.v1.TimelineService.ListBlocks:input_type -> tidemark.v1.ListBlocksRequest
+	88,  // 230: tidemark.v1.TimelineService.FindUser:input_type -> tidemark.v1.FindUserRequest
+	91,  // 231: tidemark.v1.TimelineService.EraseUser:input_type -> tidemark.v1.EraseUserRequest
+	93,  // 232: tidemark.v1.TimelineService.GetUserErasure:input_type -> tidemark.v1.GetUserErasureRequest
+	96,  // 233: tidemark.v1.TimelineService.UpdateTimeline:input_type -> tidemark.v1.UpdateTimelineRequest
+	108, // 234: tidemark.v1.TimelineService.Trim:input_type -> tidemark.v1.TrimRequest
+	119, // 235: tidemark.v1.TimelineService.DeleteTimeline:input_type -> tidemark.v1.DeleteTimelineRequest
+	111, // 236: tidemark.v1.TimelineService.SetPolicy:input_type -> tidemark.v1.SetPolicyRequest
+	117, // 237: tidemark.v1.TimelineService.ListPolicies:input_type -> tidemark.v1.ListPoliciesRequest
+	114, // 238: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
+	121, // 239: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
+	123, // 240: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
+	13,  // 241: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	17,  // 242: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	20,  // 243: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	29,  // 244: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	33,  // 245: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	42,  // 246: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
+	50,  // 247: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
+	54,  // 248: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
+	61,  // 249: tidemark.v1.TimelineService.Verify:output_type -> tidemark.v1.VerifyResponse
+	99,  // 250: tidemark.v1.TimelineService.Explain:output_type -> tidemark.v1.ExplainResponse
+	107, // 251: tidemark.v1.TimelineService.Revise:output_type -> tidemark.v1.ReviseResponse
+	65,  // 252: tidemark.v1.TimelineService.Changes:output_type -> tidemark.v1.ChangesResponse
+	69,  // 253: tidemark.v1.TimelineService.DeleteCursors:output_type -> tidemark.v1.DeleteCursorsResponse
+	71,  // 254: tidemark.v1.TimelineService.ListCursors:output_type -> tidemark.v1.ListCursorsResponse
+	76,  // 255: tidemark.v1.TimelineService.SetRecipients:output_type -> tidemark.v1.SetRecipientsResponse
+	78,  // 256: tidemark.v1.TimelineService.ListRecipients:output_type -> tidemark.v1.ListRecipientsResponse
+	84,  // 257: tidemark.v1.TimelineService.SetParticipants:output_type -> tidemark.v1.SetParticipantsResponse
+	86,  // 258: tidemark.v1.TimelineService.ListParticipants:output_type -> tidemark.v1.ListParticipantsResponse
+	129, // 259: tidemark.v1.TimelineService.UpdateDialogs:output_type -> tidemark.v1.UpdateDialogsResponse
+	131, // 260: tidemark.v1.TimelineService.ListDialogs:output_type -> tidemark.v1.ListDialogsResponse
+	133, // 261: tidemark.v1.TimelineService.SyncDialogs:output_type -> tidemark.v1.SyncDialogsResponse
+	136, // 262: tidemark.v1.TimelineService.GetUnread:output_type -> tidemark.v1.GetUnreadResponse
+	141, // 263: tidemark.v1.TimelineService.CountTags:output_type -> tidemark.v1.CountTagsResponse
+	150, // 264: tidemark.v1.TimelineService.ListThreads:output_type -> tidemark.v1.ListThreadsResponse
+	152, // 265: tidemark.v1.TimelineService.UpdateBlocks:output_type -> tidemark.v1.UpdateBlocksResponse
+	154, // 266: tidemark.v1.TimelineService.ListBlocks:output_type -> tidemark.v1.ListBlocksResponse
+	89,  // 267: tidemark.v1.TimelineService.FindUser:output_type -> tidemark.v1.FindUserResponse
+	92,  // 268: tidemark.v1.TimelineService.EraseUser:output_type -> tidemark.v1.EraseUserResponse
+	94,  // 269: tidemark.v1.TimelineService.GetUserErasure:output_type -> tidemark.v1.GetUserErasureResponse
+	97,  // 270: tidemark.v1.TimelineService.UpdateTimeline:output_type -> tidemark.v1.UpdateTimelineResponse
+	109, // 271: tidemark.v1.TimelineService.Trim:output_type -> tidemark.v1.TrimResponse
+	120, // 272: tidemark.v1.TimelineService.DeleteTimeline:output_type -> tidemark.v1.DeleteTimelineResponse
+	112, // 273: tidemark.v1.TimelineService.SetPolicy:output_type -> tidemark.v1.SetPolicyResponse
+	118, // 274: tidemark.v1.TimelineService.ListPolicies:output_type -> tidemark.v1.ListPoliciesResponse
+	116, // 275: tidemark.v1.TimelineService.Import:output_type -> tidemark.v1.ImportResponse
+	122, // 276: tidemark.v1.TimelineService.GetTimeline:output_type -> tidemark.v1.GetTimelineResponse
+	124, // 277: tidemark.v1.TimelineService.ListTimelines:output_type -> tidemark.v1.ListTimelinesResponse
+	241, // [241:278] is the sub-list for method output_type
+	204, // [204:241] is the sub-list for method input_type
+	204, // [204:204] is the sub-list for extension type_name
+	204, // [204:204] is the sub-list for extension extendee
+	0,   // [0:204] is the sub-list for field type_name
 }
 
 func init() { file_rpc_tidemarkv1_timeline_proto_init() }

@@ -56,6 +56,7 @@ export function Timelines({ params: { prefix, by = "id" } }: { params: Params })
               Messages: (t) => count(t.count),
               Size: (t) => bytes(t.bytes),
               "Last SeqId": (t) => count(t.last_seq_id),
+              "Last message": (t) => <Time of={t.active_at} />,
               "Last entry": (t) => <Time of={t.last_server_time} />,
             }} />
           )}

@@ -3,14 +3,14 @@ the user is signed out"){super("SIGNED_OUT",e)}};function K(s,e){return s instan
 "CLOSED","the device is closed"),se=(s="the device is not connected")=>new M("OFFLINE",s);function et(s){let{reason:e,message:t}=K(
 s,"STORE");return{reason:e,message:t}}var Ss=(s={})=>new M(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function gt(s){
 throw s}function Ni(s,e=gt){try{return s()}catch(t){return e(K(t,"INVALID_ARGUMENT")),()=>{}}}var Ps={};function me(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
-"";throw new M("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function Ta(s,e,t){if(s?.byteLength===e)return new Uint8Array(
+"";throw new M("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function _a(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new M("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Rs(s){return Ps.randomBytes?
-Ta(Ps.randomBytes(s),s,"randomBytes"):(me(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
+_a(Ps.randomBytes(s),s,"randomBytes"):(me(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
 to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function Qt(){let s=Rs(16);return s[6]=s[6]&15|64,s[8]=s[8]&
 63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function Yt(s){
-if(Ps.sha256)return Ta(await Ps.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
+if(Ps.sha256)return _a(await Ps.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=me(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
-hy");return new Uint8Array(await t.digest("SHA-256",s))}async function _a(){for(let s of["TextEncoder","atob","btoa"])me(
+hy");return new Uint8Array(await t.digest("SHA-256",s))}async function Ta(){for(let s of["TextEncoder","atob","btoa"])me(
 globalThis[s],s,"add a polyfill");Rs(1),await Yt(new Uint8Array(1))}var bc,Ma,X=s=>(bc??=new(me(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function ye(s){let e="";for(let t of typeof s==
 "string"?X(s):s)e+=String.fromCharCode(t);return btoa(e)}function no(s=""){let e=atob(s),t=new Uint8Array(e.length);for(let i=0;i<
 t.length;i++)t[i]=e.charCodeAt(i);return t}function Dt(s){return s.length/4*3-(s.endsWith("==")?2:s.endsWith("=")?1:0)}var Cs=s=>no(
@@ -29,7 +29,7 @@ return e?e.split(`
 `):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=ao(e?Zt(s.attributes,e):s.attributes);
 return t.length===0||oo(t)?[]:t}function Zt(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[De]:i.join(`
-`)}}var E=s=>we(ue(s).find(we)),G=s=>Xt(ue(s)[0]),tt=s=>G(s)?.target??E(s),lo=(s,e)=>ue(s).some(t=>t===vt||t===Hi(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ei=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Wi="tidemark.lifetime",Ds=100*365*86400,Sa=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+`)}}var E=s=>we(ue(s).find(we)),G=s=>Xt(ue(s)[0]),tt=s=>G(s)?.target??E(s),lo=(s,e)=>ue(s).some(t=>t===vt||t===Hi(e));var _={NoDoubt:0,Suspected:1,Restored:2};var ei=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},Wi="tidemark.lifetime",Ds=100*365*86400,Sa=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
 s)<=Ds?Number(s):0;function fe(s){return 1e3*Sa(s.attributes?.[Wi])}var ti=s=>Sa(s.attributes?.["tidemark.timer"]),H=s=>Math.
 max(s.floor,(s.expired??0)+1),As=s=>!/^(inbox\/|settings\/|_)/.test(s),Pa=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
@@ -39,7 +39,7 @@ readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsen
 "newestBlocked","notificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quie\
 tReactions","reactionKeys","reactionsPerUser","quietRun","conversation"],Ae="tidemark.silent";function ke(s,e=0){return{
 id:s,priority:k.Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,
-counted:e,stale:!1,consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var Ls="REVISION_CONFLICT",J="DIVERGED",ii="PARTICIPANTS_CHANGED",Ge="INHERITED",Ve="OUTDATED",Ra=s=>!!s.reason&&!s.adrift,
+counted:e,stale:!1,consumed:e,activityMillis:0,doubt:_.NoDoubt,listed:!1,fromNow:!1}}var Ls="REVISION_CONFLICT",J="DIVERGED",ii="PARTICIPANTS_CHANGED",Ge="INHERITED",Ve="OUTDATED",Ra=s=>!!s.reason&&!s.adrift,
 Es=s=>s.kind==="append"&&!(Ae in s.attributes),xe=s=>!s.reason&&(s.state==="queued"||s.state==="unknown"),ze=s=>s.kind===
 "append"||s.kind==="edit",si=s=>!!s.restored&&ze(s)&&xe(s),yt=s=>s.kind==="append"&&!G(s);function y(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Le(s,e,t){y(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),y(X(e).length<=t,s,`must have at most ${t} bytes`)}function $i(s,e,t){y(/^\P{Cc}+$/u.
@@ -70,47 +70,49 @@ w[]"},AppendRequest:{timeline:"string",message_id:"string",sender:"string",type:
 ring{}",client_time:"Timestamp",expected_last_seq_id:"uint64",fan_out:"FanOut",advance_sender_cursor:"bool",timer_seconds:"\
 uint32",expires_at:"Timestamp",advance_own_line:"bool"},AckRequest:{reader:"string",items:"AckItem[]",rewind:"bool",partial_success:"\
 bool"},SyncRequest:{reader:"string",have:"SyncPosition[]",acks:"AckItem[]",max_bytes:"uint32",limit:"uint32",consistency:"\
-Consistency",page_token:"string",partial_success:"bool"},ReviseRequest:{timeline:"string",seq_id:"uint64",expected_revision:"\
-uint64",message_id:"string",sender:"string",content:"RevisedContent",redact:"bool"},ReadRequest:{timeline:"string",from_seq_id:"\
-uint64",before_seq_id:"uint64",newest:"bool",from_time:"Timestamp",to_seq_id:"uint64",to_time:"Timestamp",limit:"uint32",
-messages_only:"bool",sender:"string",max_bytes:"uint32",direction:"DIRECTION_UNSPECIFIED|DIRECTION_FORWARD|DIRECTION_BAC\
-KWARD",consistency:"Consistency",reader:"string",ack:"ReadAck",without_content:"bool",tags:"string[]",without_reactions:"\
-bool",without_replies:"bool",with_summaries:"bool",with_previous_digests:"bool",without_expired:"bool"},VerifyRequest:{timeline:"\
-string",points:"VerifyPoint[]",consistency:"Consistency"},ListCursorsRequest:{timeline:"string",reader:"string",read_at_least:"\
-uint64",count_only:"bool",page_size:"uint32",page_token:"string",consistency:"Consistency",order:"CURSOR_ORDER_UNSPECIFI\
-ED|CURSOR_ORDER_ACTIVITY",timelines:"string[]",with_previews:"bool",max_bytes:"uint32",counts_above:"uint32"},SignalRequest:{
-timelines:"string[]",sender:"string",type:"string",payload:"base64"},Watch:{presence:"string[]",receipts:"string[]",merge_receipts:"\
-bool"},SetParticipantsRequest:{timeline:"string",add:"Join[]",remove:"string[]",fan_out:"bool",private_read_marks:"bool",
-expected_version:"uint64",message:"AppendRequest",always_fan_out:"bool",readers_react:"bool",moderators_mention_all:"boo\
-l",collapsed_threads:"bool",direct:"bool",private_deletions:"bool",messenger:"bool",added_by:"string",quiet_reactions:"b\
-ool",reaction_limits:"ReactionLimits",channel_above:"uint32"},ListParticipantsRequest:{timeline:"string",user:"string",page_size:"\
-uint32",page_token:"string",consistency:"Consistency",kept_deletions:"bool"},UpdateDialogsRequest:{user:"string",updates:"\
-DialogUpdate[]",partial_success:"bool"},ListDialogsRequest:{user:"string",prefix:"string",page_size:"uint32",page_token:"\
-string",consistency:"Consistency",with_previews:"bool",max_bytes:"uint32",with_hidden:"bool"},SyncDialogsRequest:{user:"\
-string",prefix:"string",sync_token:"string",consistency:"Consistency",with_previews:"bool",max_bytes:"uint32"},CountTagsRequest:{
-timeline:"string",reader:"string",tags:"string[]",seq_ids:"uint64[]",consistency:"Consistency"},Open:{follow:"Follow",close:"\
-string[]"},ListThreadsRequest:{user:"string",prefix:"string",timeline:"string",page_size:"uint32",page_token:"string",consistency:"\
-Consistency",with_previews:"bool",max_bytes:"uint32",all:"bool"},UpdateBlocksRequest:{user:"string",block:"string[]",unblock:"\
-string[]"},ListBlocksRequest:{user:"string",consistency:"Consistency"},SearchRequest:{query:"string",prefix:"string",timeline:"\
-string",sender:"string",type:"string",attributes:"string{}",since:"Timestamp",until:"Timestamp",timelines:"bool",order:"\
-SEARCH_ORDER_UNSPECIFIED|SEARCH_ORDER_NEWEST|SEARCH_ORDER_SCORE",page_size:"uint32",page_token:"string",reader:"string"},
-Report:{number:"uint64",marks:"Mark[]"},History:{cluster_id:"string",epoch:"uint32"},Follow:{timeline:"string",after_seq_id:"\
-uint64",digest:"base64",newest:"bool",without_reactions:"bool",background:"bool"},FanOut:{recipients:"bool",inboxes:"str\
-ing[]"},AckItem:{timeline:"string",delivered_seq_id:"uint64",read_seq_id:"uint64",floor_seq_id:"uint64",main_read_seq_id:"\
-uint64"},SyncPosition:{timeline:"string",after_seq_id:"uint64",from_cursor:"bool",priority:"SYNC_PRIORITY_UNSPECIFIED|SY\
-NC_PRIORITY_NORMAL|SYNC_PRIORITY_HIGH|SYNC_PRIORITY_LOW",digests:"VerifyPoint[]",only:"SeqInterval[]",catch_up:"CatchUp"},
-Consistency:{linearizable:"ConsistencyLinearizable",session:"ConsistencySession",local:"ConsistencyLocal"},RevisedContent:{
-type:"string",payload:"base64",attributes:"string{}",remove_attributes:"string[]",replace:"bool"},ReadAck:{delivered_seq_id:"\
-uint64",read_seq_id:"uint64"},VerifyPoint:{seq_id:"uint64",digest:"base64"},Join:{user:"string",role:"PARTICIPANT_ROLE_U\
-NSPECIFIED|PARTICIPANT_ROLE_READER|PARTICIPANT_ROLE_WRITER|PARTICIPANT_ROLE_MODERATOR",first_seq_id:"uint64",mark_read:"\
-bool"},ReactionLimits:{keys:"string[]",per_user:"uint32"},DialogUpdate:{timeline:"string",muted:"bool",muted_until:"Time\
-stamp",pinned:"bool",marked_unread:"bool",read_seq_id:"uint64",floor_seq_id:"uint64",hide_before_seq_id:"uint64",set_attributes:"\
-string{}",remove_attributes:"string[]",read_tags:"TagMark[]",main_read_seq_id:"uint64",notification_level:"NOTIFICATION_\
-LEVEL_UNSPECIFIED|NOTIFICATION_LEVEL_EVERYTHING|NOTIFICATION_LEVEL_MENTIONS|NOTIFICATION_LEVEL_NAMED_MENTIONS|NOTIFICATI\
-ON_LEVEL_NOTHING",follow_threads:"uint64[]",leave_threads:"uint64[]",removed_before_seq_id:"uint64"},Mark:{timeline:"str\
-ing",stored_seq_id:"uint64",read_seq_id:"uint64",main_read_seq_id:"uint64"},SeqInterval:{first:"uint64",last:"uint64"},CatchUp:{
-last_seq_id:"uint64",skip_above:"uint64",newest_stored:"Timestamp"},ConsistencyLinearizable:{},ConsistencySession:{position:"\
-base64"},ConsistencyLocal:{max_staleness_millis:"uint64"},TagMark:{tag:"string",read_seq_id:"uint64"}};var uo=524256,qs=(s,e)=>t=>typeof t!="object"&&(s?/^-?(0|[1-9]\d*)$/:/^(0|[1-9]\d*)$/).test(String(t))&&Math.abs(Number(
+Consistency",page_token:"string",partial_success:"bool"},ReviseRequest:{timeline:"string",seq_id:"uint64",target_message_id:"\
+string",expected_revision:"uint64",message_id:"string",sender:"string",content:"RevisedContent",redact:"bool"},ReadRequest:{
+timeline:"string",from_seq_id:"uint64",before_seq_id:"uint64",newest:"bool",from_time:"Timestamp",from_message_id:"strin\
+g",around_message_id:"string",to_seq_id:"uint64",to_time:"Timestamp",to_message_id:"string",from_client_time:"Timestamp",
+to_client_time:"Timestamp",exclude_from:"bool",exclude_to:"bool",without_redacted:"bool",limit:"uint32",messages_only:"b\
+ool",sender:"string",max_bytes:"uint32",direction:"DIRECTION_UNSPECIFIED|DIRECTION_FORWARD|DIRECTION_BACKWARD",consistency:"\
+Consistency",reader:"string",ack:"ReadAck",without_content:"bool",tags:"string[]",without_reactions:"bool",without_replies:"\
+bool",with_summaries:"bool",with_previous_digests:"bool",without_expired:"bool"},VerifyRequest:{timeline:"string",points:"\
+VerifyPoint[]",consistency:"Consistency"},ListCursorsRequest:{timeline:"string",reader:"string",read_at_least:"uint64",count_only:"\
+bool",page_size:"uint32",page_token:"string",consistency:"Consistency",order:"CURSOR_ORDER_UNSPECIFIED|CURSOR_ORDER_ACTI\
+VITY",timelines:"string[]",with_previews:"bool",max_bytes:"uint32",counts_above:"uint32"},SignalRequest:{timelines:"stri\
+ng[]",sender:"string",type:"string",payload:"base64"},Watch:{presence:"string[]",receipts:"string[]",merge_receipts:"boo\
+l"},SetParticipantsRequest:{timeline:"string",add:"Join[]",remove:"string[]",fan_out:"bool",private_read_marks:"bool",expected_version:"\
+uint64",message:"AppendRequest",always_fan_out:"bool",readers_react:"bool",moderators_mention_all:"bool",collapsed_threads:"\
+bool",direct:"bool",private_deletions:"bool",messenger:"bool",added_by:"string",quiet_reactions:"bool",reaction_limits:"\
+ReactionLimits",channel_above:"uint32"},ListParticipantsRequest:{timeline:"string",user:"string",page_size:"uint32",page_token:"\
+string",consistency:"Consistency",kept_deletions:"bool"},UpdateDialogsRequest:{user:"string",updates:"DialogUpdate[]",partial_success:"\
+bool"},ListDialogsRequest:{user:"string",prefix:"string",page_size:"uint32",page_token:"string",consistency:"Consistency",
+with_previews:"bool",max_bytes:"uint32",with_hidden:"bool"},SyncDialogsRequest:{user:"string",prefix:"string",sync_token:"\
+string",consistency:"Consistency",with_previews:"bool",max_bytes:"uint32"},CountTagsRequest:{timeline:"string",reader:"s\
+tring",tags:"string[]",seq_ids:"uint64[]",consistency:"Consistency"},Open:{follow:"Follow",close:"string[]"},ListThreadsRequest:{
+user:"string",prefix:"string",timeline:"string",page_size:"uint32",page_token:"string",consistency:"Consistency",with_previews:"\
+bool",max_bytes:"uint32",all:"bool"},UpdateBlocksRequest:{user:"string",block:"string[]",unblock:"string[]"},ListBlocksRequest:{
+user:"string",consistency:"Consistency"},SearchRequest:{query:"string",prefix:"string",timeline:"string",sender:"string",
+type:"string",attributes:"string{}",since:"Timestamp",until:"Timestamp",timelines:"bool",order:"SEARCH_ORDER_UNSPECIFIED\
+|SEARCH_ORDER_NEWEST|SEARCH_ORDER_SCORE",page_size:"uint32",page_token:"string",reader:"string"},Report:{number:"uint64",
+marks:"Mark[]"},History:{cluster_id:"string",epoch:"uint32"},Follow:{timeline:"string",after_seq_id:"uint64",digest:"bas\
+e64",newest:"bool",without_reactions:"bool",background:"bool"},FanOut:{recipients:"bool",inboxes:"string[]"},AckItem:{timeline:"\
+string",delivered_seq_id:"uint64",read_seq_id:"uint64",floor_seq_id:"uint64",main_read_seq_id:"uint64"},SyncPosition:{timeline:"\
+string",after_seq_id:"uint64",from_cursor:"bool",priority:"SYNC_PRIORITY_UNSPECIFIED|SYNC_PRIORITY_NORMAL|SYNC_PRIORITY_\
+HIGH|SYNC_PRIORITY_LOW",digests:"VerifyPoint[]",only:"SeqInterval[]",catch_up:"CatchUp"},Consistency:{linearizable:"Cons\
+istencyLinearizable",session:"ConsistencySession",local:"ConsistencyLocal"},RevisedContent:{type:"string",payload:"base6\
+4",attributes:"string{}",remove_attributes:"string[]",replace:"bool"},ReadAck:{delivered_seq_id:"uint64",read_seq_id:"ui\
+nt64"},VerifyPoint:{seq_id:"uint64",digest:"base64"},Join:{user:"string",role:"PARTICIPANT_ROLE_UNSPECIFIED|PARTICIPANT_\
+ROLE_READER|PARTICIPANT_ROLE_WRITER|PARTICIPANT_ROLE_MODERATOR",first_seq_id:"uint64",mark_read:"bool"},ReactionLimits:{
+keys:"string[]",per_user:"uint32"},DialogUpdate:{timeline:"string",muted:"bool",muted_until:"Timestamp",pinned:"bool",marked_unread:"\
+bool",read_seq_id:"uint64",floor_seq_id:"uint64",hide_before_seq_id:"uint64",set_attributes:"string{}",remove_attributes:"\
+string[]",read_tags:"TagMark[]",main_read_seq_id:"uint64",notification_level:"NOTIFICATION_LEVEL_UNSPECIFIED|NOTIFICATIO\
+N_LEVEL_EVERYTHING|NOTIFICATION_LEVEL_MENTIONS|NOTIFICATION_LEVEL_NAMED_MENTIONS|NOTIFICATION_LEVEL_NOTHING",follow_threads:"\
+uint64[]",leave_threads:"uint64[]",removed_before_seq_id:"uint64"},Mark:{timeline:"string",stored_seq_id:"uint64",read_seq_id:"\
+uint64",main_read_seq_id:"uint64"},SeqInterval:{first:"uint64",last:"uint64"},CatchUp:{last_seq_id:"uint64",skip_above:"\
+uint64",newest_stored:"Timestamp"},ConsistencyLinearizable:{},ConsistencySession:{position:"base64"},ConsistencyLocal:{max_staleness_millis:"\
+uint64"},TagMark:{tag:"string",read_seq_id:"uint64"}};var uo=524256,qs=(s,e)=>t=>typeof t!="object"&&(s?/^-?(0|[1-9]\d*)$/:/^(0|[1-9]\d*)$/).test(String(t))&&Math.abs(Number(
 t))<=2**e-1,qa=s=>e=>typeof e=="string"&&s.test(e);function vc(s){if(!qa(/^([A-Za-z\d+/]*|[\w-]*)={0,2}$/)(s))return!1;let e=s.
 length%4;return s.endsWith("=")?e===0:e!==1}var yc={string:s=>typeof s=="string",bool:s=>typeof s=="boolean",base64:vc,uint32:qs(
 !1,32),uint64:qs(!1,64),int32:qs(!0,31),int64:qs(!0,63),Timestamp:s=>typeof s=="string"&&co(s),Duration:qa(/^-?\d+(\.\d{1,9})?s$/)};
@@ -163,8 +165,8 @@ get(e)?.keys()??[]].sort(B)}start(e,t){let i=this.#e.get(e)??new Map;i.has(t)||t
 set(t,setTimeout(()=>this.stop(e,t),Ua)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
 t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e,t]of this.#e)for(let i of t.keys())this.
 stop(e,i)}},Gs=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+Ua)&&this.reset(r);if(!t)return this.#e.
-delete(e)?go:void 0;if(!(i<(this.#e.get(e)??-1/0)+ja))return this.#e.set(e,i),po}reset(e){this.#e.delete(e)}};var bo=3e3,kc=5e3,vo=1e4,xc=3e4,Tc=4,_c=8192,Mc=32,Oc=4,Sc=6e4,Vs=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
-return this.factor*(e+(t>_c?t/Tc:0))}ranOut(){this.factor=Math.min(2*this.factor,Mc),this.#e=Date.now()}waited(e){let t=e<
+delete(e)?go:void 0;if(!(i<(this.#e.get(e)??-1/0)+ja))return this.#e.set(e,i),po}reset(e){this.#e.delete(e)}};var bo=3e3,kc=5e3,vo=1e4,xc=3e4,_c=4,Tc=8192,Mc=32,Oc=4,Sc=6e4,Vs=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
+return this.factor*(e+(t>Tc?t/_c:0))}ranOut(){this.factor=Math.min(2*this.factor,Mc),this.#e=Date.now()}waited(e){let t=e<
 bo;t&&Math.abs(Date.now()-this.#e)<Sc||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},zs=class{constructor(e,t){
 this.patience=e;this.watched=t;this.#d()}#e=new Map;#t=0;#i=0;#s;#r=!1;#n="waiting";#o=Date.now();#a;sent(e){if(e.ping)return this.#h();
 this.#t+=JSON.stringify(e).length,h(e.id)&&(this.#e.set(h(e.id),this.#t),this.#t=0,this.#n==="idle"&&this.#d())}heard(e){
@@ -195,15 +197,15 @@ this.#n||(this.#h=Date.now(),e.append&&!this.welcomed&&this.#s.push(e),this.#a.s
 let t=this.#i[e];t&&this.#g(t.request,i=>{this.#i.splice(this.#i.indexOf(t),1),this.#y(Js-1),t.resolve(i)})}watch(e){if(!this.
 welcomed)return;let t=this.#f;this.#f=e,t||this.#p()}#p(){let e=this.#f;this.#g({watch:{...e,merge_receipts:this.welcome.
 merges_receipts||void 0}},({problem:t})=>{if(t&&q(t))return this.#w(1e3,()=>this.#p());this.owner.watched(e,t),this.#f!==
-e?this.#p():this.#f=void 0})}probe(){if(!this.welcomed)return;let e=Date.now();this.#d.push(this.#g({ping:{}},({pong:t={}})=>this.#_(
+e?this.#p():this.#f=void 0})}probe(){if(!this.welcomed)return;let e=Date.now();this.#d.push(this.#g({ping:{}},({pong:t={}})=>this.#T(
 e,t))),this.#d.length>Rc&&this.#t.delete(this.#d.shift())}#u(e){if(this.#n||(this.#a.heard(e),this.#l=Date.now(),e.coming_bytes))
 return;if(((e.problem??e.report_failed?.problem)?.status??0)>=500&&(this.#m=0),e.goodbye){for(let{id:r}of this.#s)this.owner.
-frame({id:r,problem:{title:di}});return this.#T(e.goodbye)}let t=h(e.id);if(t<Na)return this.owner.frame(e);let i=this.#t.
+frame({id:r,problem:{title:di}});return this.#_(e.goodbye)}let t=h(e.id);if(t<Na)return this.owner.frame(e);let i=this.#t.
 get(t);this.#t.delete(t),i?.(e)}#g(e,t){let i=++this.#o;return this.#t.set(i,t),this.send({...e,id:String(i)}),i}#w(e,t){
-if(this.#n)return;let i=setTimeout(()=>this.#e.delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#T(e){let t=this.welcomed&&
+if(this.#n)return;let i=setTimeout(()=>this.#e.delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#_(e){let t=this.welcomed&&
 e.title==="INVALID_ARGUMENT"?this.#i.splice(0,Js):[];for(let i of t)i.reject(new It(e));this.end(new It(t.length>0?{...e,
 retry_after_millis:0}:e))}#x(e){let t=Date.now(),i=t-Math.min(this.#l,this.#h),r=this.upgraded&&t-this.#m<Pc&&i>=0&&i<e,
-n=t+e-(r?i:0);r||this.probe(),this.#w(n-t,()=>{Date.now()>n+e+vo?this.end(se("the device has slept")):this.#x(e)})}#_(e,t){
+n=t+e-(r?i:0);r||this.probe(),this.#w(n-t,()=>{Date.now()>n+e+vo?this.end(se("the device has slept")):this.#x(e)})}#T(e,t){
 let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#r.clockStep??1,n=Math.round(h(t.clock_millis)+r/2-e-i),
 o=Math.ceil(i+r/2)+1,a=this.#c,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;h(t.clock_millis)&&(!a||o<=a.clockError||d)&&
 (this.#c={clockOffset:n,clockError:o}),this.#m=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#c)}#k({
@@ -234,12 +236,12 @@ LACED"&&this.#o)this.#o=!1;else if(!q(t)||t?.status===401&&!this.options.token)r
 Math.min(Cc*2**this.#i++,Ba);this.#m("connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var p=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),R=s=>p(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function yo(s,e){return e.last<e.first||(w(s,e.first)?.
 last??-1)>=e.last}function O(s,e){if(e.last<e.first)return s;let t=[],i=[];for(let r of s)r.last+1<e.first?t.push(r):r.first>
-e.last+1?i.push(r):e=p(Math.min(r.first,e.first),Math.max(r.last,e.last));return[...t,e,...i]}function _(s,e){if(e.last<
+e.last+1?i.push(r):e=p(Math.min(r.first,e.first),Math.max(r.last,e.last));return[...t,e,...i]}function T(s,e){if(e.last<
 e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(p(i.first,Math.min(i.last,e.first-1))),i.last>e.last&&t.
 push(p(Math.max(i.first,e.last+1),i.last));return t}function Xs(s,e){let t=[],i=0;for(let r of s){let{first:n}=r;for(let o;(o=
 e[i])&&o.first<=r.last&&(o.first>n&&t.push(p(n,o.first-1)),n=Math.max(n,o.last+1),!(n>r.last));i++);n<=r.last&&t.push(p(
-n,r.last))}return t}function Te(s,e){return s.map(t=>p(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
-t.last)}function Ha(s,e,t){for(let i of[...Te(s,p(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
+n,r.last))}return t}function _e(s,e){return s.map(t=>p(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
+t.last)}function Ha(s,e,t){for(let i of[..._e(s,p(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
 i.first}return 1}var[li,Ki,Ji]=[0,1,2];function xt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?li:e==="high"?Ji:Ki}var jt="tidemark.salt",Dc=/^[A-Za-z0-9_-]{22}$/;function Z(s){if(!Dc.test(s.attributes?.[jt]??""))return s;let e={...s.attributes};
 return delete e[jt],{...s,attributes:e}}function Wa(s){return s.kind==="arrived"?{...s,new:Z(s.new)}:s.kind==="revised"?
 {...s,old:Z(s.old),new:Z(s.new)}:"operation"in s?{...s,operation:Z(s.operation)}:s}var Ac=256,Lc=100,$a=s=>new Promise(e=>setTimeout(e,s)),Zs=class{constructor(e){this.access=e;this.handlers=new Map;this.#e=
@@ -408,18 +410,18 @@ s.notificationLevel===e.notificationLevel;function Ft(s,e){let t=typeof e.muted=
 mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&es[t.notificationLevel]&&t.notificationLevel,
 pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:N({...s?.attributes,...e.attributes})})}
 function fi(s,e){let t={...s,attributes:N(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return xo(t,e)&&Object.assign(t,mi),
-t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),N(t)}function _e(s={},e){
+t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),N(t)}function Te(s={},e){
 if(!e)return s;let t=Ft(s,e),i=e.muted===void 0?s.timed:void 0;return N({...t,timed:i,attributes:N(t?.attributes,r=>e.attributes?.[r]===
-"")})??{}}function ur(s={},e){let t=_e(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
-some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var To=({payload:s})=>({
+"")})??{}}function ur(s={},e){let t=Te(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
+some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var _o=({payload:s})=>({
 muted:s===ye("true")});var ts=s=>s.forward?s.first:s.last,pe=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),pi=s=>s.summaries.length+s.tags.
 size>0,is=()=>({pages:[],unrevised:[],fresh:pe(),asking:pe(),wished:pe(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
-void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function ss(s,e=0){let t=te(s,{}),i=_(t.gaps,p(e+1));s.selections=s.quietReactions&&
+void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function ss(s,e=0){let t=te(s,{}),i=T(t.gaps,p(e+1));s.selections=s.quietReactions&&
 !ti(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=is()}function rt({views:s},e=p(1)){for(let t of[s.fresh,s.asking])t.summaries=
-_(t.summaries,e)}function te(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>Ut(r,e))??{tag:t,withoutReplies:i,
+T(t.summaries,e)}function te(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>Ut(r,e))??{tag:t,withoutReplies:i,
 gaps:[],fetchedMillis:0}}var hr=(s,e)=>w(te(s,{}).gaps,e)??(s.threads&&w(te(s,{withoutReplies:!0}).gaps,e));function Ie(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function mr({views:s},e){for(let t of ue(e))for(let i of[s.fresh,
-s.asking])i.summaries=_(i.summaries,R(tt(e))),i.tags.delete(t)}function Tt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
+s.asking])i.summaries=T(i.summaries,R(tt(e))),i.tags.delete(t)}function _t({views:s}){for(let e of[s.fresh,s.asking])e.replies=
 [],e.tags.clear()}function gi({views:s}){s.fresh=pe(),s.asking=pe()}var bi=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
 0;function rs(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var vi=s=>s.threads?Math.max(s.threads.
 read,s.unsentRead??0):0,Nt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Bt(s,e){s.unsentFollows=s.unsentFollows?.
@@ -427,14 +429,14 @@ some(e)?s.unsentFollows.filter(e):void 0}var id=({follows:s})=>e=>!s?.some(({roo
 unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function yi(s,e){for(let t of["attempted","found"]){let{settings:i,
 follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(id(e));s[t]=N({settings:fi(i,e.settings??{}),follows:o.length>0?o:void 0,
 unreadFrom:e.unreadFrom?void 0:n})}}function pr(s,e,t){let{unsent:i={},unsentFollows:r}=s;return s.unsent=fi(i,e.settings??
-{}),Bt(s,id(e)),!e.unreadFrom||!s.rewound?ur(_e(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
+{}),Bt(s,id(e)),!e.unreadFrom||!s.rewound?ur(Te(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
 stale=!0,!0)}function gr(s,e,t,i){let r=!e.dialog?.exists&&!!fi(t.settings,{markedUnread:!1});(pr(s.change(e.id),t,e.dialog)||
 r)&&wi(s,e.id,i)}function wi(s,e,t){s.emit({kind:"refused",timeline:e,reason:t})}var ki=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
 32,t)))}text(e=""){let t=X(e);return this.u32(t.length).raw(t)}async hash(e){return ye((await Yt(new Uint8Array(this.#e))).
 subarray(0,e))}},xi=s=>new ki(`tidemark timeline 1
-`).raw(X(s)).hash(16),Ti=s=>new ki("").raw(X(s)).hash(18);async function nt(s){if(s.revision)return s.revision.original_content_hash??
+`).raw(X(s)).hash(16),_i=s=>new ki("").raw(X(s)).hash(18);async function nt(s){if(s.revision)return s.revision.original_content_hash??
 "";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>B(i,r)),t=new ki(
 `tidemark content 1
 `).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(At(s.
@@ -442,24 +444,24 @@ client_time)):t.raw([0]),t.raw(await Yt(no(s.payload))).hash(32)}async function 
 i?.compacted)return e.digest??"";let r=new ki(`tidemark ${t?"reference":i?"revision":"message"} 1
 `);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?At(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await nt(
-e),32).raw([0]),r.hash(16)}async function Ht(s,e){let t=await $c(s,e).catch(()=>"");return!!t&&t===e.digest}var _t=s=>C(s.expires_at),_i=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ge=s=>!!s?.revision?.expired;async function br(s){let{
+e),32).raw([0]),r.hash(16)}async function Ht(s,e){let t=await $c(s,e).catch(()=>"");return!!t&&t===e.digest}var Tt=s=>C(s.expires_at),Ti=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ge=s=>!!s?.revision?.expired;async function br(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...ee(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await nt(
-s)}}}var Mi=s=>ge(s)&&!s.revision.time,ns=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Gc=160,Vc=1024,Mo=(s,e)=>Math.floor(s[e].first/Vc),sd=(s,e)=>Fs(s,Mo(e.intervals,0))+e.list,_o=s=>[Fs(s,0),Fs(s,Number.
+s)}}}var Mi=s=>ge(s)&&!s.revision.time,ns=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var Gc=160,Vc=1024,Mo=(s,e)=>Math.floor(s[e].first/Vc),sd=(s,e)=>Fs(s,Mo(e.intervals,0))+e.list,To=s=>[Fs(s,0),Fs(s,Number.
 MAX_SAFE_INTEGER)],zc=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function rd(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
-gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var vr=class{#e=new Map;async read(e,t){let i=await ne(e,..._o(t.id));this.#e.
+gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var vr=class{#e=new Map;async read(e,t){let i=await ne(e,...To(t.id));this.#e.
 set(t.id,new Map(i.map(r=>[sd(t.id,r),r]))),rd(t,(r,n)=>i.flatMap(o=>o.list===r?o.intervals:[]).concat(n)),delete t.shelved}write(e,t){
 let i={...t,newest:void 0},r=new Map;rd(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>Gc;l++){if(Mo(a,l)===Mo(a,d))
 continue;let c={list:o,intervals:a.slice(d,l)};r.set(sd(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
-keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(_o(t.id));for(let[
+keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(To(t.id));for(let[
 o,a]of r)zc(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
-this.#e.delete(t)&&e.deletes.push(_o(t))}};var Mt={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},os={...Mt,subscribed:!1,probed:!1,unaccounted:!1,
+this.#e.delete(t)&&e.deletes.push(To(t))}};var Mt={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},os={...Mt,subscribed:!1,probed:!1,unaccounted:!1,
 movedBack:!1,lowers:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function Oi(s){let e=new Map(
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Si="broadcast",ot=-1/0;function Pi(s,e){
 return Object.assign(ke(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...os,
-expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:is(),brought:0,untold:[]})}var I=s=>s.doubt!==T.NoDoubt||s.fromNow||
-!!s.joinedMillis;function ie(s){s.doubt||=T.Suspected}function Qe(s,{first:e,last:t}){s.wanted=O(s.wanted,p(Math.max(e,H(
-s)),Math.min(t,s.complete)))}function Ot(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(_,s.wanted)),s.wanted}
+expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:is(),brought:0,untold:[]})}var I=s=>s.doubt!==_.NoDoubt||s.fromNow||
+!!s.joinedMillis;function ie(s){s.doubt||=_.Suspected}function Qe(s,{first:e,last:t}){s.wanted=O(s.wanted,p(Math.max(e,H(
+s)),Math.min(t,s.complete)))}function Ot(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(T,s.wanted)),s.wanted}
 var Ri=s=>s.intervals.length>0||!!s.newest;function je(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function St(s){
 s.newest=void 0,s.unseen=!0,s.stale=!0}var at=(s,e=0)=>fe(s)?e+fe(s):void 0;function Oo(s){s.markedUnread&&(s.unsent=Ft(
 s.unsent,{markedUnread:!1}))}var Ue=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function yr(s){
@@ -467,7 +469,7 @@ s.unsent,{markedUnread:!1}))}var Ue=s=>!s.unackable&&(s.read>s.readAcked||!!s.un
 threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Wt=s=>s.intervals.at(-1)?.last??0,dt=s=>Math.max(s.
 complete,Wt(s));function So(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?p(s.quietRun.first,e.last):e)}
 var Po=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var od=ke(""),ad=Object.keys(od),nd=[...ad,...Pa],Ro=256,xr=(s=[],e)=>s.filter(t=>t!==e),as=(s,e)=>[...xr(s,e),e].slice(
--Ro),Tr=256,Co=128,Kc=1e4,kr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
+-Ro),_r=256,Co=128,Kc=1e4,kr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
 strangers:0};this.timelines=new Map;this.pending=new Set;this.changedSinceList=new Set;this.blocked=new Set;this.hasDialog=
 new Map;this.unknownSources=new Set;this.unreviewed=[];this.shelves=new vr;this.setBack=0;this.now=0;this.touched=new Set;
 this.#e=new Map;this.settings="settings/"+e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}#e;async load(){
@@ -490,17 +492,17 @@ return[...this.#e.get(e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e
 e,i),JSON.stringify(r));return this.touched.clear(),this.#e.clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.
 store.commit(this.batch),this.out}storeAccount(){this.batch.puts.set(Ee,JSON.stringify(this.account))}deleteKey(e){this.
 batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.
-out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of Te(
+out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of _e(
 e.intervals,t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#i(e.id,a,t.last)).get(a);if(!d)throw kt(
 `message ${a} of ${e.id} is missing`);r.push(d)}return r}async#i(e,t,i){let r=await ne(this.store,Je(e,t),Je(e,i));return new Map(
 r.map(n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,p(t,t)))[0]}async shown(e,t){return await this.
 get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#o(e,t))return;t=await this.lapsed(ui(t)),this.noteTimer(
 e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#s(t)?ee(t,{}):t;this.#e.get(e.id).set(i,r),this.#n(
-e,r),r===t&&this.#r(t),w(e.views.void,i)&&(e.views.void=_(e.views.void,R(i))),e.intervals=O(e.intervals,p(i,i))}#s(e){return hi(
+e,r),r===t&&this.#r(t),w(e.views.void,i)&&(e.views.void=T(e.views.void,R(i))),e.intervals=O(e.intervals,p(i,i))}#s(e){return hi(
 e)||this.refersToConversation(e)}isTimed(e){return!!e?.expires_at&&!ge(e)&&!this.#s(e)}hasRunOut(e){return this.isTimed(
-e)&&(!!e.withheld||this.hasPassed(_t(e)))}async lapsed(e){return this.hasRunOut(e)?br(e):e}noteTimer(e,t){let[i,r]=[u(t),
-_t(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=O(
-e.unsummed??[],R(i))),Mi(t)){e.blanks=O(n,R(i)),e.blankMillis=Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=_(n,
+e)&&(!!e.withheld||this.hasPassed(Tt(e)))}async lapsed(e){return this.hasRunOut(e)?br(e):e}noteTimer(e,t){let[i,r]=[u(t),
+Tt(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=O(
+e.unsummed??[],R(i))),Mi(t)){e.blanks=O(n,R(i)),e.blankMillis=Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=T(n,
 R(i)));let a=i-(i-1)%Co;!this.isTimed(t)||o.some(d=>d.first===a&&d.dueMillis<=r)||(e.timers=[...o.filter(d=>d.first!==a),
 {first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.setBack+(this.account.offsetMillis??0)}#r(e){let t=this.
 timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=Math.min(t.copiesFrom,u(e)),fe(t)&&this.change(t.
@@ -509,14 +511,14 @@ i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&qe(t)&&(!E(t)||this.account.terms&
 r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.revision)||(r>0||i===e.complete)&&
 (e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}dropSummaries(e,t){let[
 i,r]=[wt(e.id,t.first),wt(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.
-deletes.push([i,r]),e.views.fresh.summaries=_(e.views.fresh.summaries,t)}drop(e,t){if(Te(e.intervals,t).length===0)return;
-e.intervals=_(e.intervals,t),e.blanks&&=_(e.blanks,t),e.unsummed&&=_(e.unsummed,t),e.views.void=_(e.views.void,t),this.dropSummaries(
+deletes.push([i,r]),e.views.fresh.summaries=T(e.views.fresh.summaries,t)}drop(e,t){if(_e(e.intervals,t).length===0)return;
+e.intervals=T(e.intervals,t),e.blanks&&=T(e.blanks,t),e.unsummed&&=T(e.unsummed,t),e.views.void=T(e.views.void,t),this.dropSummaries(
 e,t),this.batch.deletes.push([Je(e.id,t.first),Je(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,
 n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(e)}#o(e,t){if(!t.withheld||
-this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=_(e.wanted,p(u(t),u(t))),i.until=this.clusterMillis()+
+this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=T(e.wanted,p(u(t),u(t))),i.until=this.clusterMillis()+
 Kc,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:C(
 t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=
-i,i=Math.min(2*i,Tr))yield*await this.read(e,p(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
+i,i=Math.min(2*i,_r))yield*await this.read(e,p(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
 void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(zi(e.id),JSON.stringify(e.newest)):this.deleteKey(zi(e.
 id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=r.digest),(!i||await Ht(
 i,t))&&(!n||Ht(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",timeline:e.id,to:t}),ie(
@@ -526,10 +528,10 @@ return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
 this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
 as:xr)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(Mt);for(let t of this.timelines.values())
-e.some(i=>t[i])&&Object.assign(this.change(t.id),Mt),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var dd=s=>xe(s)||!!s.adrift&&s.reason===J,_r=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+e.some(i=>t[i])&&Object.assign(this.change(t.id),Mt),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var dd=s=>xe(s)||!!s.adrift&&s.reason===J,Tr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.unsure=!1;this.#e=0;this.#t=""}#e;#t;load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||this.
 outbox.operations.some(dd);for(let n of t.values())n.found=fr(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
-r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
+r.doubt===_.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
 config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=r,e.former=as(
 e.former,i),this.ledger.storeAccount(),this.ledger.change("inbox/"+i.replace("#","/"))}ask(){if(!this.unsure||this.link.
 busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.ledger.inbox]};this.link.ask("identify",{list_cursors:e},
@@ -604,7 +606,7 @@ l):0;return Math.max(0,Rr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.
 a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(m=>m.unreadMentions).
 map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
 stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.last)return;let r=p(Math.max(
-i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Te(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
+i+1,t.firstUnread),t.last);if(i<t.firstUnread&&_e(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
 index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Ci(this.ledger,l)),d=a.filter(l=>Di(
 this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(d[0])}}listThreads(e){
 let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:bd};this.link.ask("count",{list_threads:i},({list_threads:r,
@@ -616,12 +618,12 @@ e.id&&(xe(t)||t.state==="sending")&&Nt(e,E(t))===!1)}sendFollows(e){let t=e.unse
 following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(e,{follow_threads:i(!0),leave_threads:i(
 !1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||wr(e,n,e.announced),
 await this.index.changeSummary(e,n,a=>a.following=o);Bt(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),
-Tt(e)})}};var us=class{constructor(){this.#e=new Map;this.shown=new Set;this.#t=new Set}#e;#t;begin({timelines:e,changedSinceList:t}){
+_t(e)})}};var us=class{constructor(){this.#e=new Map;this.shown=new Set;this.#t=new Set}#e;#t;begin({timelines:e,changedSinceList:t}){
 for(let i of this.#e.size>0?t:e.keys()){let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#t.add(i),r.
 overtaken=!1)}this.shown.clear(),t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){
 let i=t?this.#e.keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(
 r)).sort(B)}};var yd=64,Ar={with_previews:!0,max_bytes:262144},wd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),Xc=s=>s.left&&s.doubt===
-T.Restored&&!s.leftAt,Dr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
+_.Restored&&!s.leftAt,Dr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
 n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new us;this.#e=yd}#e;reset(){this.pageToken="",this.roll=new us,
 this.#e=yd}async#t(e,t,i=0){let r=h(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&ie(e),this.ledger.account.missed&&Ri(e)&&
 !this.ledger.isFeed(e.id)&&je(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,pd(e,t)),e.
@@ -638,11 +640,11 @@ a);g&&(e.threads||H(e)>e.floor||e.blanks?.length)?Fe(e,c):(Fe(e,{unread:a,unread
 a&&!e.unackable&&ie(e)),e.counted=i,e.uncounted=!1}beginList(){this.link.listed=!0,this.pageToken="",this.link.ahead.clear(),
 this.roll.begin(this.ledger)}async takeListed(e){let t=e.timeline??"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&
 i!==void 0)){if(r??=await this.ledger.create(t,h(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.
-resets.readmit(r),r.overtaken=!1}this.ledger.account.missed&&Object.assign(r,Mt),r.listed=!0,Lo(r,e.threads),Tt(r),await this.#t(
+resets.readmit(r),r.overtaken=!1}this.ledger.account.missed&&Object.assign(r,Mt),r.listed=!0,Lo(r,e.threads),_t(r),await this.#t(
 r,e,i)}}takeUnlisted(e,t){if((Xc(e)||this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&je(
 e,e.complete+1),e.left||this.ledger.isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken)return this.link.
-relist();e.listed=!1,e.threads&&={...e.threads,...Mr},e.role||Lo(e);let i=this.ledger.account.missed||e.doubt===T.Restored;
-i||=t&&e.refused&&this.outbox.awaitsEcho(e),i||=t&&e.doubt!==T.NoDoubt,(e.role&&(t||i)||i&&this.ledger.isConversation(e.
+relist();e.listed=!1,e.threads&&={...e.threads,...Mr},e.role||Lo(e);let i=this.ledger.account.missed||e.doubt===_.Restored;
+i||=t&&e.refused&&this.outbox.awaitsEcho(e),i||=t&&e.doubt!==_.NoDoubt,(e.role&&(t||i)||i&&this.ledger.isConversation(e.
 id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.leaveAgain(),
 this.link.setMissed(!1),!this.ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}#s(e,t){
 if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+
@@ -666,23 +668,23 @@ return e.settingsVersion>=(s.settingsVersion??0)+l+2?t:{settings:a}}function tu(
 {};(s.rewound?t===0:s.freshRead)||((!s.rewound||s.read<t)&&(s.read=e,s.unsentRead=void 0),s.readAcked=Math.min(e,s.read),
 s.rewound=void 0,s.attempted=N(i),s.uncounted=!0)}function xd(s,e){let{account:t}=s;for(let i of s.timelines.values())i.listed&&!i.dialog?.exists&&e.relist(),!(t.terms||i.
 intervals.length===0||i.timerSeconds!==void 0||s.isFeed(i.id))&&(s.change(i.id).termless=i.complete,i.unsummed=i.intervals,
-i.views.void=[]);t.mentions&&t.terms||(t.mentions=t.terms=!0,s.storeAccount(),e.relist())}var iu=200,su=32768,Td=64,ru=24*36e5,Lr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+i.views.void=[]);t.mentions&&t.terms||(t.mentions=t.terms=!0,s.storeAccount(),e.relist())}var iu=200,su=32768,_d=64,ru=24*36e5,Lr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.resets=n;this.cursors=o}#e={};get synced(){return!!this.#e.synced}isCurrent(){let{greeted:e,listed:t,busy:i,changed:r}=this.
 link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!r}beginListing(){this.cursors.reset(),xd(this.ledger,this.link);
 for(let r of this.ledger.timelines.values())r.unseen||=r.stale;this.ledger.account.forgotten?.length&&this.link.relist();
 let{token:e,inboxMillis:t=0}=this.ledger.account,i=!e||Math.abs(this.ledger.now-t)>=ru;this.#e={probes:i,inboxAsked:i,inboxFrom:this.#t.
-complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===T.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
+complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===_.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
 inbox)}greet(){if(!this.link.hasState)return this.#s(su);this.link.greeted=!1,this.#e.inboxAsked=!0,this.cursors.askCursors(
 [this.#t])}prepare(){if(!this.link.busy.has("count")){if(!this.link.hasState)return this.#s(Ar.max_bytes);!this.#e.probes||
 this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([this.#t]))}}holdsInbox(e){return e===this.#t&&Me(this.ledger,
-e)&&(!this.link.hasState||!!this.#e.probes&&!e.probed)}#i(e){return e>Math.min(Td,this.ledger.config.maxBehind||Td)}mayBeFlooded(){
+e)&&(!this.link.hasState||!!this.#e.probes&&!e.probed)}#i(e){return e>Math.min(_d,this.ledger.config.maxBehind||_d)}mayBeFlooded(){
 let{inboxFrom:e=0}=this.#e;return this.link.live||this.#t.probed?!1:Me(this.ledger,this.#t)&&this.#i(this.#t.complete-e)}list(){
 let{inboxAsked:e,syncAt:t=0}=this.#e,i=this.link.listed&&!this.cursors.pageToken;i&&!this.link.changed||!this.link.hasWholeInbox()||
 (!this.ledger.account.token&&!e?this.greet():i&&this.ledger.now<t?this.ledger.wakeAt(t):this.#s(Ar.max_bytes))}#s(e){let t=!this.
 link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.changed=!1,this.#e.syncAt=this.ledger.now+iu);
 let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.ledger.account.token,with_previews:!0,max_bytes:e};
 this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>r?this.#r(r,t):(this.link.listed&&=!t,q(n)||this.link.
-relist(),this.link.pause(n)))}async#r(e,t){if(this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===T.
+relist(),this.link.pause(n)))}async#r(e,t){if(this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===_.
 Restored,this.link.blocksVersion=h(e.blocks_version),e.from_start&&this.ledger.account.token&&(this.ledger.setToken(),this.
 ledger.endRefusals()),!this.link.listed||this.link.greeted||!this.blocks.isOutdated())return this.#n(e,t);this.blocks.list(
 "count",()=>(this.link.listed&&=!this.blocks.isOutdated(),this.#n(e,t)))}async#n(e,t){let i=!this.link.hasState||!this.#e.
@@ -704,9 +706,9 @@ this.link.awaitsSync()&&kd(this.ledger.change(e.timeline),t,h(e.read_seq_id))&&t
 timeline,reason:Ve}),await this.cursors.takeListed({...e,last_server_time:e.active_at,preview:{...e.preview,role:e.role}});
 let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.dialog=t,i.channel=e.channel||void 0,
 i.quietReactions=e.quiet_reactions||void 0,i.reactionKeys=e.reaction_limits?.keys?.length?e.reaction_limits.keys:void 0,
-i.reactionsPerUser=e.reaction_limits?.per_user||void 0,!i.hiding&&i.doubt!==T.Restored&&(i.hiddenAt=i.dialog.hiddenBefore||
+i.reactionsPerUser=e.reaction_limits?.per_user||void 0,!i.hiding&&i.doubt!==_.Restored&&(i.hiddenAt=i.dialog.hiddenBefore||
 void 0,h(e.last_seq_id)>=i.complete&&(i.revived=void 0)),e.hidden&&(i.hiddenTo=h(e.last_seq_id)),!e.hidden&&i.dialog.hiddenBefore>
-(i.revived??0)&&(i.revived=i.dialog.hiddenBefore),(h(e.last_seq_id)>=i.complete||i.doubt===T.Restored)&&(i.activityMillis=
+(i.revived??0)&&(i.revived=i.dialog.hiddenBefore),(h(e.last_seq_id)>=i.complete||i.doubt===_.Restored)&&(i.activityMillis=
 C(e.active_at)),I(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===h(e.last_seq_id)&&(i.digest||=ou(e)))}async#l(e){
 let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.ledger,!this.ledger.account.token||!t)){let n=this.
 ledger.timelines.get(r);if(!n)continue;let o=r===this.ledger.settings&&n.priority>k.Background;if(this.ledger.isSynced(n)&&
@@ -715,7 +717,7 @@ ledger.account.token||!t)&&(this.ledger.change(r).dialog=void 0,this.cursors.tak
 i&&(this.ledger.account.inboxMillis=this.ledger.now,this.ledger.storeAccount()),this.cursors.pageToken="",this.#e.synced=
 !0,this.#e.inboxAsked=!1,this.link.compared=!0,await this.cursors.endList(),this.ledger.setToken(e)}takeDialogsChanged({
 access:e}){this.link.resync(),e&&(this.link.grants++,this.ledger.endRefusals())}mayList(){return this.ledger.account.restored?
-this.link.hasWholeInbox()&&(this.#t.doubt===T.NoDoubt||this.#t.refused):!0}};function nu(s){return N({exists:!0,muted:s.
+this.link.hasWholeInbox()&&(this.#t.doubt===_.NoDoubt||this.#t.refused):!0}};function nu(s){return N({exists:!0,muted:s.
 muted,mutedUntilMillis:C(s.muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:h(
 s.hidden_before_seq_id),timed:!!s.muted_until||void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&ei.
 find(e=>es[e]===s.notification_level),joinedMillis:C(s.joined_at),settingsVersion:h(s.settings_version),rewinds:h(s.rewinds)})}
@@ -728,14 +730,14 @@ let e=this.ledger.clusterMillis(),t=new Set(this.ledger.touched),i=r=>this.#e=Ma
 n.id,o.id)))this.ledger.timelines.has(r.id)&&(await this.#s(r),await this.timers.reviewTimers(r),i(r.expiryDue));for(let r of this.
 outbox.operations){let n=this.#i(r);!n||r.state==="sending"||(this.ledger.hasPassed(n)?this.outbox.remove(r):i(n))}this.#e<
 1/0&&this.ledger.wakeAt(this.ledger.now+Math.min(this.#e-e,du))}#i(e){let t=this.ledger.timelines.get(e.timeline);return e.
-kind!=="edit"||!fe(t)?e.expiresMillis:e.target<=(t.expired??0)?_i(e.expiresMillis,at(t,t.expiredMillis)):e.expiresMillis??
+kind!=="edit"||!fe(t)?e.expiresMillis:e.target<=(t.expired??0)?Ti(e.expiresMillis,at(t,t.expiredMillis)):e.expiresMillis??
 at(t,this.ledger.clusterMillis(e.sinceMillis))}async#s(e){if(e.expiryDue=1/0,this.#r(e),e.expired&&!e.withheld.until&&!this.
 ledger.hasPassed(at(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=void 0,e.stale=e.unseen=!0,
 gi(e)),!fe(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(e,i))break;t=i}e.newest&&
 this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,Fe(e,$t)),t&&this.#n(e,u(t),C(t.server_time))}#r(e){
 let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#n(e,t.last,t.millis),t.last=0),this.ledger.hasPassed(
 t.until)&&(t.until=void 0,this.ledger.change(e.id)),e.expiryDue=Math.min(e.expiryDue,t.until??1/0)}#n(e,t,i){let r=p(1,t);
-this.ledger.drop(this.ledger.change(e.id),r),e.wanted=_(e.wanted,r),!(r.last<H(e))&&(this.ledger.emit({kind:"expired",timeline:e.
+this.ledger.drop(this.ledger.change(e.id),r),e.wanted=T(e.wanted,r),!(r.last<H(e))&&(this.ledger.emit({kind:"expired",timeline:e.
 id,from:H(e),to:r.last}),e.expired=r.last,e.expiredMillis=i,e.uncounted=!0)}async#o(e){let t=this.ledger.timelines.get(this.
 ledger.inbox);if(!(!t||this.ledger.isConversation(e.id)))for await(let i of this.ledger.walk(t,e.copiesFrom)){if(e.copiesFrom=
 u(i),i.source?.timeline!==e.id||i.source.gone)continue;if(!this.#t(e,i))return;let r={...ee(i,{}),source:{...i.source,gone:!0}};
@@ -745,15 +747,15 @@ ledger.hasPassed(i.dueMillis))??[];t.length>0&&(this.ledger.change(e.id).timers=
 first:i}of t.sort((r,n)=>r.first-n.first))for(let r of await this.ledger.read(e,p(i,i+Co-1)))this.ledger.hasRunOut(r)?await this.
 blank(e,r):this.ledger.noteTimer(e,r);await this.#e(e);for(let i of e.timers??[])e.expiryDue=Math.min(e.expiryDue,i.dueMillis)}async blank(e,t){
 let i=await br(t);if(cd(this.ledger,e,t),await this.index.noteBlank(e,t),t.revision?.redacted&&u(t)===u(e.newest)&&(e.previewAt=
-this.ledger.clusterMillis()+lu),!w(e.intervals,u(t))){e.newest=i,e.blankMillis=Math.max(e.blankMillis??0,_t(t));return}e.
+this.ledger.clusterMillis()+lu),!w(e.intervals,u(t))){e.newest=i,e.blankMillis=Math.max(e.blankMillis??0,Tt(t));return}e.
 uncounted=!0,await this.ledger.put(e,i),this.ledger.emit({kind:"revised",timeline:e.id,old:t,new:i})}async#e(e){this.ledger.
 hasRunOut(e.newest)&&!w(e.intervals,u(e.newest))&&await this.blank(this.ledger.change(e.id),e.newest);let t=this.ledger.
 hasPassed(e.previewAt);(e.newest?ge(e.newest)||this.ledger.hasRunOut(e.newest):t)&&!await this.#t(this.ledger.change(e.id))&&
 t&&St(e),(t||e.newest)&&(e.previewAt=void 0),e.expiryDue=Math.min(e.expiryDue,e.previewAt??1/0),this.ledger.isTimed(e.newest)&&
-(e.expiryDue=Math.min(e.expiryDue,_t(e.newest)))}async#t(e){let t=e.newest?u(e.newest)-1:e.complete;e.newest=void 0;for(let i=0;i<
+(e.expiryDue=Math.min(e.expiryDue,Tt(e.newest)))}async#t(e){let t=e.newest?u(e.newest)-1:e.complete;e.newest=void 0;for(let i=0;i<
 cu&&t>=H(e);i++){let r=hr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.get(e,t--);if(!n||this.ledger.mayPreview(
 e,n))return e.newest=n,!!n}return t<H(e)}async#i(e){e.blankMillis=void 0;for(let t of e.blanks??[])for(let i of await this.
-ledger.read(e,t))this.ledger.hasPassed(_t(i))?e.blankMillis=Math.max(e.blankMillis??0,_t(i)):(this.ledger.drop(e,R(u(i))),
+ledger.read(e,t))this.ledger.hasPassed(Tt(i))?e.blankMillis=Math.max(e.blankMillis??0,Tt(i)):(this.ledger.drop(e,R(u(i))),
 Qe(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},gi(e),e.views.void=[],Ie(e,()=>[]),e.unsummed=e.
 intervals}};var Li=s=>xt(s)===li&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),Ir=s=>[Ji,
 Ki,li].map(e=>s.filter(t=>xt(t)===e)).filter(e=>e.length>0);var Gt=s=>s.announced-s.complete,jr=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
@@ -767,9 +769,9 @@ messages:t,streamed:e.subscribed||this.link.live,newestMillis:0},!e.withoutReact
 let t=e.allowance;if(!t)return{last_seq_id:String(e.announced)};let i={last_seq_id:String(t.last),skip_above:String(t.messages)};
 if(e.id!==this.ledger.inbox)t.newestMillis=await this.#t(e);else{if(t.streamed)return i;if(t.newestMillis===0)for(let r of this.
 ledger.timelines.values())t.newestMillis=Math.max(t.newestMillis,await this.#t(r),C(r.newest?.server_time))}return{...i,
-newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return C((await this.ledger.get(e,Wt(e)))?.server_time)}};var uu=16,hu=6e5,_d=s=>s.activityMillis+(s.subscribed?hu:0),Ur=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
+newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return C((await this.ledger.get(e,Wt(e)))?.server_time)}};var uu=16,hu=6e5,Td=s=>s.activityMillis+(s.subscribed?hu:0),Ur=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
-t)||this.has(t)||(this.#e.push(t),this.#e.length<=uu))continue;let i=this.#e.sort((r,n)=>_d(n)-_d(r)).pop();i.unwatched&&
+t)||this.has(t)||(this.#e.push(t),this.#e.length<=uu))continue;let i=this.#e.sort((r,n)=>Td(n)-Td(r)).pop();i.unwatched&&
 this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Li(e)&&
 this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var mu=256,qo=1e3,Md=8,fu=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],Fr=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}#e=0;async pull(e){
@@ -781,7 +783,7 @@ link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.conclu
 refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=Ir(
 e.filter(o=>!t(o)));if(i.length<2)return e;let r=++this.#e,n=i.at(r%Md?0:r%Md**2?1:-1);return e.filter(o=>t(o)||xt(o)===
 xt(n[0]))}async#i(e){let t=this.holes.missing(e);this.holes.beginPull(e),(e.allowance||e.quietReactions&&this.link.catchesUp())&&
-(t=_(t,p(e.complete+1)));let i=t[0]?t[0].first-1:e.complete,r={timeline:e.id,after_seq_id:String(i),priority:fu[e.priority]};
+(t=T(t,p(e.complete+1)));let i=t[0]?t[0].first-1:e.complete,r={timeline:e.id,after_seq_id:String(i),priority:fu[e.priority]};
 return t[0]?{...r,only:t.map(n=>({first:String(n.first),last:String(n.last)}))}:{...r,catch_up:await this.allowances.catchUpOf(
 e)}}async#s({t:e,after:t,stored:i},{messages:r=[],caught_up:n={}}){if(e.complete<t)return;n.skipped&&u(n)>e.complete&&e.
 id!==this.ledger.inbox&&this.ledger.drop(e,p(i+1)),await this.catchUps.take(e,r,n);let o=e.allowance,a=r.filter(d=>qe(d)&&
@@ -817,26 +819,26 @@ s?.first_unread_seq_id)}),Hr=s=>({seq:s,at:0,reactions:[],replies:hs()}),Br=clas
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>vu,n=i.slice(0,-bu).filter(r);for(let{tag:a}of n)a!==
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!Ut(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=R(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
-O(e.views.fresh.summaries,i)),e.untold=_(e.untold,p(1,i.last)),e.threads&&!Di(this.ledger,t)&&(e.views.fresh.replies=O(e.
+O(e.views.fresh.summaries,i)),e.untold=T(e.untold,p(1,i.last)),e.threads&&!Di(this.ledger,t)&&(e.views.fresh.replies=O(e.
 views.fresh.replies,i)),mr(e,t),Ie(e,n=>!n.tag||Qi(n,t)?n.gaps:O(n.gaps,i)),E(t)&&!t.revision?.redacted&&await this.#e(e,
 E(t),u(t));let r=G(t);r&&So(e,i),r&&D(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),hi(t)&&await this.#t(
 e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=O(e.views.replied,R(t)),Ie(e,n=>n.
-tag?n.gaps:_(n.gaps,R(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||ge(r))&&(e.views.reacted=
+tag?n.gaps:T(n.gaps,R(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||ge(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
 t.last:rt(e),So(e,t);let{fresh:i}=e.views;i.summaries=O(i.summaries,t),i.replies=O(i.replies,t),this.storeSelection(e,te(
 e,{})),Ie(e,r=>r.withoutReplies?r.gaps:O(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:h(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,E(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
 (i.count--,i.unread>0&&u(t)>=i.firstUnread&&D(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
-let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>Ut(a,{})||!Qi(a,i)||t.expired;Ie(e,a=>n(a)?a.gaps:_(a.gaps,
+let r=R(u(t));e.views.unrevised=T(e.views.unrevised,r);let n=a=>Ut(a,{})||!Qi(a,i)||t.expired;Ie(e,a=>n(a)?a.gaps:T(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||Mi(o)||h(o.revision?.revision)+1!==h(t.revision))&&gi(e),mr(e,o),mr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,wt(e.id,t),wt(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
 let r=wt(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=Hr(t);n?a=JSON.
-parse(n):o||(a=(await this.readSummaries(e,R(t)))[0]??a),await i(a),e.views.void=_(e.views.void,R(t)),this.ledger.batch.
+parse(n):o||(a=(await this.readSummaries(e,R(t)))[0]??a),await i(a),e.views.void=T(e.views.void,R(t)),this.ledger.batch.
 puts.set(r,JSON.stringify(a))}#i(e,t,i){return e.views.reacted=t,this.changeSummary(e,i.target,r=>t>Math.max(r.at,r.toldAt??
 0)&&Io(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
-ledger.deleteKey(wt(e.id,l)),a.summaries=_(a.summaries,R(l)),w(o.summaries,l)&&w(e.intervals,l)&&(n.summaries=O(n.summaries,
-R(l)),e.unsummed&&=_(e.unsummed,R(l))),w(o.replies,l)&&(n.replies=O(n.replies,R(l)));for(let l of i){let c=(l.reactions??
+ledger.deleteKey(wt(e.id,l)),a.summaries=T(a.summaries,R(l)),w(o.summaries,l)&&w(e.intervals,l)&&(n.summaries=O(n.summaries,
+R(l)),e.unsummed&&=T(e.unsummed,R(l))),w(o.replies,l)&&(n.replies=O(n.replies,R(l)));for(let l of i){let c=(l.reactions??
 []).map(v=>({key:v.key,count:h(v.count),own:!!v.own})),m=hs(l.replies),{following:g}=l;await this.changeSummary(e,u(l),v=>Object.
 assign(v,{at:r,reactions:c,replies:m,following:g}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
@@ -850,7 +852,7 @@ n||l.lacks===0&&(le||Pe))break;le&&l.messages.push(L),!Y&&G(L)&&(l.reactions=O(l
 (l.passed++,Y&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<H(e))return hs();let r={
 ...i,read:Math.max(i.read,bi(e,t),we(t)&&vi(e))},n=Math.max(r.read+1,H(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
 readBack(e,{tag:t},p(n,i.last),1/0,1/0),a=o.messages.filter(d=>Ci(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
-firstUnread:u(a[0])}}};function yu(s,e,t){for(let i of Te(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
+firstUnread:u(a[0])}}};function yu(s,e,t){for(let i of _e(s,p(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function Io(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
 s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var wu=200,$r=256,Wr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
 let i=this.ledger.timelines.get(e);return i?.unread===0&&!i.markedUnread&&Po(i,i.read,Math.min(t,dt(i)))?void 0:this.ledger.
@@ -890,8 +892,8 @@ s.read),s.unsentRead&&=Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,yi(s,{
 let r=h(t.read_seq_id),n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(h(t.delivered_seq_id),
 s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.
 main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads=
-{...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var xu=64,Rd=32,Tu=1e4,Gr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
-0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===T.NoDoubt&&Ue(e)&&!e.rewound&&
+{...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var xu=64,Rd=32,_u=1e4,Gr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
+0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===_.NoDoubt&&Ue(e)&&!e.rewound&&
 !e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.length>0&&(this.#i||
 this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(m=>this.#n(m)??[]),n=t>=(this.#t[0]?.
 askAt??1/0),o=this.#i||n||e.some(m=>this.#r(m));this.link.reportAround(Ye.idle);let a=r.length>0&&this.#s(o||i.length>0),
@@ -902,7 +904,7 @@ dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&(e.stale||!
 unread))}#n(e){let t=this.#t.flatMap(o=>o.marks.get(e)??[]).filter(o=>o.turn===e.turn),i=(o,a)=>t.every(d=>h(d.item[o])<
 a),r={};this.marks.owesStored(e)&&i("delivered_seq_id",e.complete)&&(r.delivered_seq_id=String(e.complete));let n=this.carriesRead(
 e)?this.marks.readMarks(e):{};for(let o of["read_seq_id","main_read_seq_id"])n[o]&&i(o,h(n[o]))&&(r[o]=n[o]);return Object.
-keys(r).length>0?{t:e,turn:e.turn,item:r}:void 0}#o(e){let t=++this.#e,i=this.ledger.now+Tu;this.#t.push({number:t,askAt:i,
+keys(r).length>0?{t:e,turn:e.turn,item:r}:void 0}#o(e){let t=++this.#e,i=this.ledger.now+_u;this.#t.push({number:t,askAt:i,
 marks:new Map(e.map(n=>[n.t,n]))});let r=e.map(({t:n,item:{delivered_seq_id:o,...a}})=>({timeline:n.id,stored_seq_id:o,...a}));
 return{report:{number:String(t),marks:r}}}#a(e){if(this.link.busy.has("confirm"))return!1;this.#i=!1;let[t]=this.#t;return!!t&&
 (e||this.#t.length>=Rd||this.ledger.isDue(t.askAt))}#d(e){this.link.ask("confirm",e,t=>{t.done||this.link.pause(t.problem)})}takeFailure(e){
@@ -916,13 +918,13 @@ e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.comple
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||wr(e,we(r),n),await this.index.changeSummary(e,we(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=te(e,{tag:r});o.count?.count&&this.index.storeSelection(
-e,{...o,count:await this.index.shownCount(e,r,o.count)})}rs(e,r=>!t.includes(r)),Tt(e)}};var ms=s=>s.target||tt(s);async function fs(s,e,t){if(!ms(t)||t.targetId||t.reason===J)return;let i=await s.shown(e,ms(t));
+e,{...o,count:await this.index.shownCount(e,r,o.count)})}rs(e,r=>!t.includes(r)),_t(e)}};var ms=s=>s.target||tt(s);async function fs(s,e,t){if(!ms(t)||t.targetId||t.reason===J)return;let i=await s.shown(e,ms(t));
 i&&(t.targetId=i.message_id)}function Cd(s,e){if(s.target===0){s.attributes=Zt(s.attributes,u(e));return}s.target=u(e),s.
 expectedRevision&&=0,E(e)&&s.kind==="edit"&&(s.attributes=Zt(s.attributes,E(e)))}function Dd(s,e){yt(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function Ad(s){return s.expiresAt?{expires_at:s.
-expiresAt}:{timer_seconds:s.timerSeconds}}function Ei(s,e){e&&(s.expiresAt=e,s.expiresMillis=_i(s.expiresMillis,C(e)))}function Ld({
+expiresAt}:{timer_seconds:s.timerSeconds}}function Ei(s,e){e&&(s.expiresAt=e,s.expiresMillis=Ti(s.expiresMillis,C(e)))}function Ld({
 append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||!t.timerSeconds?e?.expires_at:new Date(C(i)+1e3*t.timerSeconds).
 toISOString().slice(0,19)+i.slice(19)}function Ed(s,e,t){!yt(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?
-e.timerSeconds=0:e.timerSeconds=ti(s)||void 0)}var _u=63,qd=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,zr=class{constructor(e){this.
+e.timerSeconds=0:e.timerSeconds=ti(s)||void 0)}var Tu=63,qd=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,zr=class{constructor(e){this.
 ledger=e;this.operations=[];this.found=new Set;this.#e=!1}#e;async load(){this.operations=await ne(this.ledger.store,"o",
 "p");for(let e of this.operations){if(!this.ledger.timelines.has(e.timeline))throw kt("an operation lacks its timeline");
 this.found.add(e),e.state==="sending"&&Object.assign(e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;return this.#e=
@@ -934,7 +936,7 @@ attributes:{...d},clientTime:l,order:this.nextOrder(),state:"queued",seqId:0,rea
 now,maybe:!1,...N({expectedRevision:c,timerSeconds:m,expiresAt:g,expiresMillis:v,targetId:x})};return t==="leave"&&(j.joinedMillis=
 this.ledger.timelines.get(r).dialog?.joinedMillis??0),this.operations.push(j),this.setState(j,"queued"),j}storeOperation(e){
 this.ledger.batch.puts.set(fo(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#n(e),t==="sent"&&
-ze(e)){let i=at(this.ledger.timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=_i(i,C(e.expiresAt)),
+ze(e)){let i=at(this.ledger.timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=Ti(i,C(e.expiresAt)),
 e.expiresMillis||delete e.expiresMillis}this.#o(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,
 operation:{...e}})}requeue(e){return this.setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?
 "unknown":"rejected")}remove(e){this.operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&
@@ -950,7 +952,7 @@ joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),this.finish(i))}takeJoi
 joinedMillis??0)<t&&(r.joinedMillis||i);r.kind!=="leave"||r.timeline!==e||!n||(r.joinedMillis=t,r.reason||t<=this.ledger.
 clusterMillis(r.sinceMillis)?this.storeOperation(r):r.maybe||r.state==="sending"?this.finish(r):this.end(r,Ve))}}forgetSent(e){
 for(let t of this.operations){let{seqId:i}=t;if(t.timeline!==e.id||t.state!=="sent"||i>e.complete)continue;ze(t)&&i>=H(e)&&
-!w(e.intervals,i)?Qe(e,p(i,yt(t)?i+_u:i)):this.remove(t)}}awaitsEcho(e){return this.operations.some(t=>t.timeline===e.id&&
+!w(e.intervals,i)?Qe(e,p(i,yt(t)?i+Tu:i)):this.remove(t)}}awaitsEcho(e){return this.operations.some(t=>t.timeline===e.id&&
 t.state==="sent")}dropSent(e){for(let t of this.operations)t.timeline!==e.id||t.state!=="sent"||(yt(t)&&(t.reason="LEFT"),
 this.remove(t))}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.seqId=0,e.maybe=!0,this.requeue(e))}disconnect(){
 for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e));for(let e of this.operations)e.state==="s\
@@ -969,9 +971,9 @@ overwritingEdits||(t.expectedRevision??=await this.#r(t))}async#r(e){let t=await
 get(e.timeline),e.target),i=this.operations.filter(r=>r.state==="sent"&&qd(r,e));return t&&Math.max(h(t.revision?.revision),
 ...i.map(r=>r.expectedRevision+1))}#n(e){for(let t of this.operations)!qd(e,t)||t.order<=e.order||t.state!=="queued"||t.
 expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.reason&&i.
-state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(To).at(-1)}#o(e){let t=this.ledger.mutedBy(
+state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(_o).at(-1)}#o(e){let t=this.ledger.mutedBy(
 e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.maybe:!this.ledger.account.token)&&(this.
-ledger.change(t.id).dialog=_e(t.dialog,To(e))))}};async function Mu(s,e){if(s.target!==u(e.revises))return!1;let t=ee({sender:e.
+ledger.change(t.id).dialog=Te(t.dialog,_o(e))))}};async function Mu(s,e){if(s.target!==u(e.revises))return!1;let t=ee({sender:e.
 sender,client_time:s.clientTime},s),i=s.attributes?.[jt]===void 0?Z(e):e;return s.kind!=="append"||await nt(i)===await nt(
 t)}function jo(s){s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Ou=400,Kr=s=>!!(s.role||s.left||s.audience?.exists),Jr=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){this.#e.
@@ -981,7 +983,7 @@ ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!
 e.id).audience={...r,outdated:d})}needsAudience(e){return Kr(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
 e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&si(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
 timeline:e.id,page_size:Ou}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("audience",i,async({list_participants:r,
-participants_hash:n,problem:o})=>{!r&&q(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==T.Restored&&this.#i(
+participants_hash:n,problem:o})=>{!r&&q(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==_.Restored&&this.#i(
 this.ledger.change(e.id),n||await Su(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&si(o)),
 n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(
 o):this.outbox.end(o,ii);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||this.#t!==e},i&&(e.audience.
@@ -991,7 +993,7 @@ revive(e),!ze(e)||e.reason||!Kr(t))continue;let i=this.link.v2&&e.kind==="append
 t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.ledger.timelines.values())e.audience&&={exists:!!e.audience.
 exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function Su(s){if(!s||s.next_page_token)return"";let e=(s.
 participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${C(t.joined_at)}
-`);return Ti(e.join("")||String(h(s.recipients_version)))}var Qr=(s,e)=>D(e?.sender)===s.config.user,Yr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+`);return _i(e.join("")||String(h(s.recipients_version)))}var Qr=(s,e)=>D(e?.sender)===s.config.user,Yr=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n;this.recalls=[];this.writes=[];this.#e=new Map;this.#t=new Map}#e;#t;async takeEntry(e){let{t}=this,i=u(e.
 revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!Qr(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await Xr(this.ledger,t,i),reason:i>this.equal?J:""})}async takeMessage(e){
@@ -1009,7 +1011,7 @@ remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.ki
 get(e.target);if(e.target>t&&r&&r.reason!==Ge)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
 outbox.remove(e);else if(e.target<=t&&n!==void 0){if(this.writes=this.writes.filter(o=>o!==r),e.expectedRevision===void 0)
 return;e.expectedRevision=n+Math.max(0,e.expectedRevision-h(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function Xr(s,e,t){
-return{kind:"recall",id:await Ti(`${s.reader} ${s.account.history} ${t}
+return{kind:"recall",id:await _i(`${s.reader} ${s.account.history} ${t}
 `),timeline:e.id,target:t,restored:!0}}var Zr=class{constructor(e,t){this.ledger=e;this.outbox=t}async lostOperations(e,t,i){let r=new Yr(this.ledger,this.outbox,
 e,t,i),n=(await this.ledger.read(e,p(Math.max(1,i)))).filter(o=>!o.source);for(let o of n)u(o)>t&&u(o.revises)>0&&await r.
 takeEntry(o);for(let o of n)o.revises||await r.takeMessage(o);for(let o of this.outbox.operations)o.timeline!==e.id||o.adrift||
@@ -1027,14 +1029,14 @@ outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remo
 n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=xr(e.recalled,t.message_id),
 t.revision?.redacted||this.repeat(e,[await Xr(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.ledger.account.
 quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.account.missed)this.ledger.setQuit(e,!1);else if(this.ledger.
-account.restored){let t=await Ti(`${this.ledger.reader} ${this.ledger.account.history}
+account.restored){let t=await _i(`${this.ledger.reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,p(1,t-1))).find(n=>C(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
 lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),ii)}};var Pu=8,Ru=16,Cu=131072,Du=8192,en=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}#e=new WeakMap;#t;sendOutbox(){
-this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===T.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!Ws(
+this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===_.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!Ws(
 this.ledger.account))return;let e=Du;this.#i((t,i)=>{let r=Dt(i.payload)+X(i.type+Object.entries(i.attributes).flat().join(
-"")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
+"")).length;return i.kind!=="append"||i.restored||t.doubt!==_.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
 let n=this.ledger.timelines.get(r.timeline);if(!xe(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
 r,o)||!e(n,r))i.add(n);else if(si(r)&&(n.left||n.refused))this.outbox.end(r,ii);else if(si(r)||r.adrift&&this.#r(r)||this.#n(
@@ -1067,26 +1069,26 @@ l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await thi
 get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/Eu)+1;for(let[d,l]of o.entries())(d%a===0||d===o.length-
 1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(d),digest:l}))}#i(e,t){let i=h(t.
 equal_to_seq_id),r=Math.max(1,h(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:h(t.differs_at_seq_id)},o=this.#e.
-get(e),a=n.first!==o?.first||n.last!==o.last,d=Te(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=Uo(e,t)&&a&&d.length>
+get(e),a=n.first!==o?.first||n.last!==o.last,d=_e(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=Uo(e,t)&&a&&d.length>
 0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,complete:r,turn:n}=e;this.link.
 ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==n||this.ledger.change(e.id).complete!==
 r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.title==="TIMELINE_NOT_FOUND";!o&&
 !d&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=this.link.failedFor(e,a):(!o||!this.#i(e,o))&&await this.#s(e,o,d,i)})}async#s(e,t,i,r){
-if(e.id===this.ledger.inbox&&e.doubt===T.Restored){let n=t?Uo(e,t):i,o=h(t?.timeline?.first_seq_id),a=h(t?.equal_to_seq_id),
+if(e.id===this.ledger.inbox&&e.doubt===_.Restored){let n=t?Uo(e,t):i,o=h(t?.timeline?.first_seq_id),a=h(t?.equal_to_seq_id),
 d=Math.max(a,o>=e.floor?o-1:0);await this.#o(e,a,n?d:e.complete,n)}i?await this.#n(e,r):t?await this.#r(e,t,r):await this.
-stream.raiseFloor(e,e.complete+2),e.doubt===T.Restored&&(this.ledger.drop(e,p(e.complete+1)),this.restore.rewindTags(e,h(
-t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#r(e,t,i){let r=h(t.timeline?.
+stream.raiseFloor(e,e.complete+2),e.doubt===_.Restored&&(this.ledger.drop(e,p(e.complete+1)),this.restore.rewindTags(e,h(
+t?.equal_to_seq_id))),e.doubt=_.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#r(e,t,i){let r=h(t.timeline?.
 first_seq_id),n=h(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.fromNow)return;let o=h(
 t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,Uo(e,t)){let a=w(e.intervals,
 e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);let c=Math.min(Math.max(
 o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});let m=await this.
 restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,m)}else
-e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,
-e.complete)&&(e.digest=""),e.doubt===T.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),St(
+e.doubt===_.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,
+e.complete)&&(e.digest=""),e.doubt===_.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),St(
 e),qu(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
 holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#n(e,t){
 await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t,i,r){let n=C((await this.ledger.
-get(e,i))?.server_time)||+r;for(let o of this.ledger.timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==T.Restored||
+get(e,i))?.server_time)||+r;for(let o of this.ledger.timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==_.Restored||
 this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??
 n)))}this.link.relist()}};function Uo(s,e){let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<
 s.complete}function qu(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,
@@ -1098,9 +1100,9 @@ user has"),y(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to tr
 (t.notificationLevel!=="everything");y(n,"notificationLevel","goes only with muted set to true, or to false for everythi\
 ng");let o=Number.isInteger(r)&&r>=0&&r<=Iu;y(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
 let a=Ft(i.unsent,t);if(!N(t.attributes))return a;y(t.attributes[""]===void 0,"attributes","must not have an empty key");
-let d=Object.entries(_e(i.dialog,a).attributes??{}).flat();for(let l of[d,Id(e,a).remove_attributes])for(let c of[...l,l.
+let d=Object.entries(Te(i.dialog,a).attributes??{}).flat();for(let l of[d,Id(e,a).remove_attributes])for(let c of[...l,l.
 join("")])Le("attributes",c,ju);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
-N({...t.unsent,...mi}))}#i(e){if(e.left)return{};let t=N(_e(_e(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
+N({...t.unsent,...mi}))}#i(e){if(e.left)return{};let t=N(Te(Te(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
 now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,mi)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
 if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of this.ledger.timelines.values())xo(this.#i(
@@ -1115,17 +1117,17 @@ this.link.ask("ack read",{update_dialogs:r},({update_dialogs:n,problem:o})=>{if(
 for(let[a,d]of t){let l=o?.title??n?.failed?.find(c=>c.timeline===a.id)?.error?.reason;this.ledger.change(a.id)!==a||l&&
 !i(a.id)||this.#r(a,d,l)}})}#s(e,t){let{markedUnread:i,mutedUntilMillis:r,settingsVersion:n=0}=e.dialog??{};i||r||t.mutedUntilMillis?
 this.link.resync():e.dialog={...e.dialog,settingsVersion:n+1}}#r(e,t,i){if(!i&&ur(e.dialog,t)&&this.#s(e,t),i?this.ledger.
-emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=_e(e.dialog,t),!i&&t.mutedUntilMillis&&(this.link.resync(),t.mutedUntilMillis<=
-this.ledger.now&&(e.dialog=_e(e.dialog,{muted:!1}))),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=fi(e.unsent,
+emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=Te(e.dialog,t),!i&&t.mutedUntilMillis&&(this.link.resync(),t.mutedUntilMillis<=
+this.ledger.now&&(e.dialog=Te(e.dialog,{muted:!1}))),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=fi(e.unsent,
 i&&t.attributes?{attributes:t.attributes}:t)}};function Id(s,e){let t=e.notificationLevel&&es[e.notificationLevel];return{
 ...t?{notification_level:t}:{muted:e.muted},timeline:s,pinned:e.pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?
-new Date(e.mutedUntilMillis).toISOString():void 0,set_attributes:_e({},e).attributes,remove_attributes:Object.keys(e.attributes??
+new Date(e.mutedUntilMillis).toISOString():void 0,set_attributes:Te({},e).attributes,remove_attributes:Object.keys(e.attributes??
 {}).filter(i=>!e.attributes[i]).sort(B)}}var jd=1024,rn=s=>!!s.bytes||s.intervals.length===0,nn=s=>s.reduce((e,t)=>e+Je(t.timeline??"",0).length+JSON.stringify(t).
 length,0);async function on(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=jd){let o=await s.scan(Je(e,n),
 Je(e,Math.min(r.last,n+jd-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Ud(s,e,t){let i=e.saved?.intervals??
 [];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(R).reduce(
-O,Xs(i,e.intervals));e.bytes=(e.bytes??0)+nn(t)-await on(s,e.id,n)}}var Nd=1024,Fu=4096,Nu=256,Bd=16,Fd=128;function ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=_(e.wanted,t),e.quietReactions&&
-(e.intervals[0]?.first??1/0)>t.last&&Ie(e,i=>_(i.gaps,p(1,t.last)))}async function Hd(s,e,t,i){let r=Math.max(e.pruned??
+O,Xs(i,e.intervals));e.bytes=(e.bytes??0)+nn(t)-await on(s,e.id,n)}}var Nd=1024,Fu=4096,Nu=256,Bd=16,Fd=128;function ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=T(e.wanted,t),e.quietReactions&&
+(e.intervals[0]?.first??1/0)>t.last&&Ie(e,i=>T(i.gaps,p(1,t.last)))}async function Hd(s,e,t,i){let r=Math.max(e.pruned??
 0,e.intervals[0]?.first??1/0)+1,n=r+Nu-1;if(n>t)return;let o=[];for(let a of await s.read(e,p(r,n))){let d=u(a);s.refersToConversation(
 a)&&d%Fu>0&&w(i,d)&&(o=O(o,R(d)))}for(let a of o){let d=a.last-a.first+1>=Bd;(!w(e.intervals,a.first-1)||d&&await Bu(s,e))&&
 ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Bu(s,e){if(e.intervals.length<=Fd)return!0;for(let t of e.
@@ -1137,12 +1139,12 @@ id,view:JSON.stringify(e),read:v,tagged:x,loading:r,grows:m})}keepLoaded(e,{firs
 read:p(t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,
 e].slice(-Wu)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??
 await on(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
-return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==T.NoDoubt||e.lostAfterMillis?"has yet to\
+return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==_.NoDoubt||e.lostAfterMillis?"has yet to\
  be compared with the cluster's":e.id===this.ledger.settings?"must not be that of the settings":""}#s(e){let t=e.id===this.
 ledger.inbox?e.complete-Nd:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#r(e){
 let t=e.complete;for(let i of this.#e)i.timeline!==e.id||!i.grows||i.read.last>=e.complete||(i.seeBy??=this.ledger.now+Wd,
 this.ledger.isDue(i.seeBy)||(t=Math.min(t,i.read.last)));return t}#n(e){if(this.objection(e))return[];let t=this.link.up&&
-!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(_,Te(e.intervals,
+!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(T,_e(e.intervals,
 p(1,Math.min(this.#s(e),this.#r(e)))))}#o(e){let t=this.#e.filter(r=>r.timeline===e.id&&r.loading),i=e.views.pages.length>
 0||Ot(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Wd,r.loading=i||!this.ledger.isDue(r.lookBy);return t.
 some(r=>r.loading)}evict(e){ps(this.ledger,e,p(1,this.#s(e)))}async review(){if(!this.link.up||!this.link.greeted)return;
@@ -1198,21 +1200,21 @@ keys()??[])r<=t&&i.delete(r)&&this.#t--}missing(e){let t=Ot(e),i=e.complete+1;fo
 sort(([o],[a])=>o-a))n||(t=O(t,p(i,r-1)),i=r+1);return O(t,p(i,e.announced)).slice(0,Ku)}pullAt(e){let{quiet:t,age:i}=e.
 priority===k.OnScreen?Vu:zu,{lastPush:r,since:n}=this.#r(e);return e.wanted.length>0||e.allowance?ot:Math.min(r+t,n+i)}};var hn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,os),e.overtaken=!0}readmit(e){this.beginTurn(e),e.left&&e.
-doubt===T.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
+doubt===_.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
 void 0,e.views=is(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.
 assign(e,$t),Fe(e,$t),e.stale=!1,this.outbox.dropSent(e)}forget(e){e.conversation&&this.ledger.hasDialog.set(e.id,!0);for(let t of this.
 outbox.operations)t.timeline===e.id&&this.outbox.discard(t);this.ledger.drop(e,p(1)),this.holes.unpark(e),this.link.unfollow(
 e),e.turn++,this.link.setForgotten(e.id,!!e.dialog?.exists),this.ledger.deleteKey(Us(e.id)),this.ledger.deleteKey(zi(e.id)),
 this.ledger.shelves.forget(this.ledger.batch,e.id),this.ledger.timelines.delete(e.id),this.ledger.pending.delete(e)}takeHistory(e){
 let t=Hs(e);if(t!==this.ledger.account.history){if(this.ledger.account.history){this.ledger.emit({kind:"history_changed"});
-for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(i);r.doubt=T.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},
+for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(i);r.doubt=_.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},
 r.revived=r.hiddenTo=void 0,r.threads&&(r.unsentRead=Math.min(vi(r),r.read,r.complete)||void 0),this.holes.unpark(r)}this.
 audiences.doubtAudiences(),this.outbox.resendSent(),this.ledger.account.restored=!!this.ledger.account.quit?.length||void 0,
 this.link.relist()}this.ledger.account.history=t,this.ledger.storeAccount()}}beginAnew(e){e.counted=e.complete,e.uncounted=
 !0,e.stale=e.id!==this.ledger.inbox,e.subscribed=e.unackable=!1}async vanished(e,t,i){i||=e.complete>0||this.outbox.awaitsEcho(
 e),i&&this.ledger.emit({kind:"deleted",timeline:e.id,from:e.complete}),e.left&&await this.restore.keepUnverified(e,e.complete+
 1);let r=e.announced;for(let o of["rewound","hiding","hiddenAt","joinedMillis","attributes"])e[o]=void 0;e.clearedTo=e.revived=
-e.hiddenTo=e.threads=e.mainLine=e.timerSeconds=void 0;let n=e.doubt===T.Restored&&!e.left?await this.restore.lostOperations(
+e.hiddenTo=e.threads=e.mainLine=e.timerSeconds=void 0;let n=e.doubt===_.Restored&&!e.left?await this.restore.lostOperations(
 e,0,1):[];await this.rewind(e,0,0),this.restore.rewindOutbox(e,0),this.restore.repeat(e,n.filter(o=>o.kind==="append"),"\
 TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,r!==t&&(e.announced=r)}async refetchRevised(e,t){if(e.id!==this.ledger.
 inbox)for(let i of await this.ledger.read(e,p(1))){if(i.source||u(i.revision)<=t)continue;let r=p(u(i),u(i));this.ledger.
@@ -1220,7 +1222,7 @@ drop(e,r),e.wanted=O(e.wanted,r)}}async rewind(e,t,i){this.ledger.drop(e,p(t+1))
 cleared??0)>i+1&&(e.cleared=void 0),(e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=
 e.announced=i,e.digest=i===0?await xi(e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","de\
 livered","consumed"])e[r]=Math.min(e[r],i);e.pruned&&=Math.min(e.pruned,i),e.unsentRead&&=Math.min(e.unsentRead,i)||void 0,
-e.floor=Math.min(e.floor,i+1),e.wanted=_(e.wanted,p(i+1)),this.beginAnew(e)}};var Ju=(s,e)=>s&&e?At(s)===At(e):!s&&!e,mn=class{constructor(e,t,i){this.ledger=e;this.timers=t;this.holes=i}async revise(e,t){
+e.floor=Math.min(e.floor,i+1),e.wanted=T(e.wanted,p(i+1)),this.beginAnew(e)}};var Ju=(s,e)=>s&&e?At(s)===At(e):!s&&!e,mn=class{constructor(e,t,i){this.ledger=e;this.timers=t;this.holes=i}async revise(e,t){
 let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(n||this.holes.noteRevised(e,u(i)),i.expired&&
 u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),!i.redacted&&(Mi(r)||t.withheld||this.ledger.hasRunOut(r))){
 r&&!r.revision?.redacted&&await this.timers.blank(e,ns(r,t));return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);
@@ -1228,8 +1230,8 @@ if(!r||!o||h(r.revision?.revision)>h(i.revision))return;let a=h(r.revision?.revi
 time,t.server_time))return;let d=ns(ee(r,t),t);if(d.revision={revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.
 redacted,original_content_hash:await nt(r),...i.expired&&{expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(
 d),await this.ledger.put(e,d),!(a||ge(r)&&ge(d))&&this.ledger.emit({kind:"revised",timeline:e.id,old:r,new:d})}async redactCopies(e,t){
-let{source:i,revises:r}=t,n=!1;for(let o=u(t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Tr)for(let a of await this.ledger.
-read(e,p(Math.max(1,o-Tr+1),o)))if(a.source?.timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.
+let{source:i,revises:r}=t,n=!1;for(let o=u(t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=_r)for(let a of await this.ledger.
+read(e,p(Math.max(1,o-_r+1),o)))if(a.source?.timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.
 ledger.put(e,ee(a,{}));else if(u(a.source)===u(r)&&!a.revision?.redacted){let d=ee(a,{});d.revision={revision:r?.revision,
 time:t.server_time,seq_id:i?.seq_id,redacted:!0,original_content_hash:await nt(a),...r?.expired&&{expired:!0}},await this.
 ledger.put(e,d),this.ledger.emit({kind:"revised",timeline:e.id,old:a,new:d})}}}};function Vd({source:s={},...e}){return{message:{...e,timeline:s.timeline,seq_id:s.seq_id,digest:s.digest},derived:!0}}var fn=class{constructor(e,t,i,r,n,o,a,d,l){
@@ -1258,10 +1260,10 @@ redactCopies(e,t),!0;return!1}async#s(e){let{source:t={}}=e,i=this.ledger.change
 max(1,u(t))-1;if(t.gone){if(!i||u(t)<i.floor)return;je(i,u(t)),i.left||ie(i);return}if(!i&&r)return;i??=await this.ledger.
 create(t.timeline,n),i.left&&!r&&this.resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.raiseFloor(i,
 h(this.link.ahead.get(i.id)?.floor_seq_id));let o=Vd(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(i,
-a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return je(i,i.complete+1);
+a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===_.Restored;if(d&&!i.left)return je(i,i.complete+1);
 i.complete>=u(a)&&!d||(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.revisions.revise(i,a)}async raiseFloor(e,t){
 if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit({kind:"trimmed",timeline:e.id,from:e.floor,
-to:t});let i=p(1,t-1);this.ledger.drop(e,i),Ie(e,r=>_(r.gaps,i)),e.floor=t,e.wanted=_(e.wanted,i),e.uncounted=e.overtaken=
+to:t});let i=p(1,t-1);this.ledger.drop(e,i),Ie(e,r=>T(r.gaps,i)),e.floor=t,e.wanted=T(e.wanted,i),e.uncounted=e.overtaken=
 !0,e.complete<i.last&&(e.id===this.ledger.inbox&&!e.fromNow&&this.link.setMissed(!0),e.complete=i.last,e.announced=Math.
 max(e.announced,i.last),e.digest="",this.outbox.forgetSent(e),await this.drain(e))}async fill(e,t,i){let r=[];for(let[n,
 o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(I(e)||!w(e.wanted,a)||w(e.intervals,a)||this.
@@ -1280,9 +1282,9 @@ let i=cs(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.ra
 let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,cs(o));i||(i=await this.ledger.create(r,a-1),i.floor=
 a,i.joinedMillis=C(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.returned=!1,this.ledger.emit({kind:e,timeline:r,
 role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.jump(
-e,t))}async depart(e,t=!1){t||gr(this.ledger,e,fr(e)??{},Ve),e.doubt===T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,
+e,t))}async depart(e,t=!1){t||gr(this.ledger,e,fr(e)??{},Ve),e.doubt===_.Suspected&&(e.doubt=_.NoDoubt),e.joinedMillis=void 0,
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,(!t||!e.dialog?.exists)&&
-(e.threads&&={...e.threads,...Mr}),e.audience=void 0,(this.ledger.account.missed||e.doubt===T.Restored)&&je(e,e.complete+
+(e.threads&&={...e.threads,...Mr}),e.audience=void 0,(this.ledger.account.missed||e.doubt===_.Restored)&&je(e,e.complete+
 1)}async takeRole(e,t){let i=Pr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.
 assign(e,Mt);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,
 timeline:e.id,role:i,to:h(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.
@@ -1303,17 +1305,17 @@ with_previous_digests:!0,without_reactions:!t.tag,without_replies:t.withoutRepli
 e.views.unrevised=[t.forward?p(t.first,e.complete):p(1,t.last)],e.views.replied=[],e.views.asking=pe(e.views.unrevised),
 this.ledger.stats.pulls++,this.#e(e,{read:i},async r=>{if(e.views.pages=[],!r.problem)return this.#i(e,t,r.read??{});e.views.
 postponed.push(ts(t)),e.views.retryAt=this.ledger.now+Yu})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
-raiseFloor(e,Math.max(h(r?.first_seq_id),h(i.floor_seq_id)));let o=h(i.next_seq_id),a=t.forward&&o?p(o):p(1,o),d=_(_(e.views.
+raiseFloor(e,Math.max(h(r?.first_seq_id),h(i.floor_seq_id)));let o=h(i.next_seq_id),a=t.forward&&o?p(o):p(1,o),d=T(T(e.views.
 unrevised,p(1,e.floor-1)),a),l=[];for(let[m,g]of n.entries()){let v=u(g),x=i.previous_digests?.[m];if(w(d,v)&&!w(e.intervals,
 v)){if(!x||!await this.ledger.fitsBetween(e,g,x)){this.ledger.damaged(e,v);break}await this.ledger.put(e,g),await this.outbox.
-echo(e,g),l=O(l,R(v)),v===e.complete&&(e.digest=g.digest??"")}d=_(d,R(v))}for(let m of l)this.ledger.emit({kind:"loaded",
+echo(e,g),l=O(l,R(v)),v===e.complete&&(e.digest=g.digest??"")}d=T(d,R(v))}for(let m of l)this.ledger.emit({kind:"loaded",
 timeline:e.id,from:m.first,to:m.last});if(I(e))return;h(r?.last_seq_id)===e.complete&&(e.digest||=r?.digest??""),d=e.views.
-replied.reduce(_,d);let c=te(e,t);d.length>0&&this.index.storeSelection(e,{...c,gaps:d.reduce(O,c.gaps)}),await this.index.
+replied.reduce(T,d);let c=te(e,t);d.length>0&&this.index.storeSelection(e,{...c,gaps:d.reduce(O,c.gaps)}),await this.index.
 takeSummaries(e,n.map(u),i.summaries??[],h(r?.last_seq_id))}async takeReacted({timeline:e,last_seq_id:t,summaries:i=[],incomplete:r}){
 let n=this.ledger.known(e);if(!n)return;let o=h(t),{asking:a,reacted:d,toldTo:l}=n.views,c=I(n)||o<Math.max(d,l);n.views.
 toldTo=Math.max(l,o),r&&(rt(n),n.untold=O(n.untold,p(n.complete+1,o)));let m=this.outbox.operations.filter(g=>g.timeline===
 n.id&&!g.reason);for(let g of i){let v=u(g);v>n.complete?n.untold=O(n.untold,R(v)):c||m.some(x=>G(x)?.target===v)?rt(n,R(
-v)):(a.summaries=_(a.summaries,R(v)),await this.index.takeReactions(n,g,o))}}#s(e){let{wished:t}=e.views,i=[...t.tags].slice(
+v)):(a.summaries=T(a.summaries,R(v)),await this.index.takeReactions(n,g,o))}}#s(e){let{wished:t}=e.views,i=[...t.tags].slice(
 0,Fo),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<Fo;a++)r.push(a);r.length<Fo&&(e.views.countAt=
 this.ledger.now+Qu),e.views.asking=pe(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
 map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??[],h(o.
@@ -1348,9 +1350,9 @@ G(l);if(!c)continue;let m=o.get(c.target)??Hr(c.target);o.set(m.seq,m),(l.state!
 views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:g,following:v}=o.get(u(l))??Hr(u(l));w(
 a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=O(d,R(c)));let j=l.revision?.redacted?[]:g,U=e.threads&&!e.
 left&&(Nt(e,c)??v);j.length+m.count===0&&!U||(t.summaries[c]={reactions:j,replies:await this.index.shownCount(e,ce(c),m)},
-U&&(t.summaries[c].following=!0))}return d}};function ih(s,e){let t=s.unsummed?.reduce(_,e)??e;return s.views.void=t.reduce(
-O,s.views.void),t.reduce(_,e).at(-1)?.last??0}function sh(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
-e.forward;return s.views.pages.some(i=>Ut(i,e)&&t(i))?!0:!w(s.intervals,ts(e))&&yo(s.wanted.reduce(O,s.intervals),e)}function Kd(s){let e=new Br(s),t=new Or(s),i=new cr(s,t),r=new zr(s),n=new Jr(s,t,r),o=new en(s,t,r,n),a=new Zr(s,r),d=new _r(
+U&&(t.summaries[c].following=!0))}return d}};function ih(s,e){let t=s.unsummed?.reduce(T,e)??e;return s.views.void=t.reduce(
+O,s.views.void),t.reduce(T,e).at(-1)?.last??0}function sh(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
+e.forward;return s.views.pages.some(i=>Ut(i,e)&&t(i))?!0:!w(s.intervals,ts(e))&&yo(s.wanted.reduce(O,s.intervals),e)}function Kd(s){let e=new Br(s),t=new Or(s),i=new cr(s,t),r=new zr(s),n=new Jr(s,t,r),o=new en(s,t,r,n),a=new Zr(s,r),d=new Tr(
 s,t,i,r),l=new qr(s,e),c=new Er(s,r,l),m=new un(s,t),g=new mn(s,l,m),v=new hn(s,t,r,n,a,m),x=new cn(s,e,t),j=new fn(s,e,
 t,r,a,m,x,g,v),U=new ln(s,t,r,x,j),de=new Ur(s,t),L=new jr(s,t),Y=new Nr(s,t,de),le=new Fr(s,t,m,v,j,U,L),Pe=new tn(s,t,
 a,m,v,j),Re=new Wr(s,t,j),Ce=new Gr(s,t,Re),We=new Vr(s,e,t),Xe=new Cr(s,e,t,r),he=new Dr(s,t,r,a,v,j,Re),$e=new Lr(s,t,
@@ -1375,11 +1377,11 @@ ${e.id}`)),i={...e.attributes,[jt]:Zd(t.subarray(0,Xd))};return X(Object.entries
 n.state!=="sent"&&!n.adrift),i=n=>!n.refused&&!n.unackable&&!!n.left&&s.marks.clearsByUpdate(n),r=[...s.ledger.timelines.
 values()].some(i);return{listLoaded:!!(s.ledger.account.listed||s.ledger.account.token),caughtUp:s.link.up&&s.link.hasWholeInbox()&&
 s.dialogs.isCurrent()&&!e.some(nh),sent:!t&&!r&&!s.blocks.hasUnsent()&&!e.some(oh)}}function nh(s){return s.priority>k.Background&&
-!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==T.NoDoubt||!!s.joinedMillis||s.announced>s.complete&&!s.fromNow}function oh(s){
+!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==_.NoDoubt||!!s.joinedMillis||s.announced>s.complete&&!s.fromNow}function oh(s){
 let e=s.unsent??s.unsentTags??s.unsentFollows;return Ue(s)||!!s.hiding&&!s.unackable||!!e&&!s.unsettable}var ah=32;function il(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||B(i.id,r.id));s.allowances.
 allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announced>i.complete&&s.allowances.awaitsList(
 i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(v,x)=>{!x||i.refused||i.left&&v!=="clear"||(a=
-!0,e.has(v)||e.set(v,[]),e.get(v).push(i))};s.pages.pullPages(i);let l=i.doubt===T.NoDoubt;d("verify",!l);let c=fd(s.ledger,
+!0,e.has(v)||e.set(v,[]),e.get(v).push(i))};s.pages.pullPages(i);let l=i.doubt===_.NoDoubt;d("verify",!l);let c=fd(s.ledger,
 i);d(s.subscriptions.opens(i)?"open":"subscribe",l&&!c&&!o&&s.subscriptions.lacks(i)),d("unsubscribe",(i.priority===k.Background||
 Li(i))&&i.subscribed&&!r);let m=l&&(c||i.stale&&!Ue(i)||!!i.joinedMillis);a||=m,d("count",m&&(!i.joinedMillis||s.link.hasWholeInbox())),
 d("pull",!n&&!I(i)&&(i.announced>i.complete||Ot(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
@@ -1473,7 +1475,7 @@ return r.outbox.expire(),r.outbox.takeMuteChange()&&r.settings.outdate(),r.setti
 fence(),r.ledger.commit()})}};async function Ho(s,e,t){s.ledger.timelines.has(e)||((await s.ledger.create(e,0)).fromNow=
 t),s.ledger.timelines.get(e).priority===k.Background&&(s.ledger.change(e).priority=k.Followed)}async function uh(s,e){if((s.
 ledger.timelines.get(e.id)??e)!==e||(s.ledger.out.changed.push(e.id),!s.ledger.timelines.has(e.id)))return;await s.catchUps.
-skipBlindly(e),await s.stream.dropUnreached(e),s.ledger.storePreview(e),e.floor!==e.saved?.floor&&Tt(e),await ud(s.ledger,
+skipBlindly(e),await s.stream.dropUnreached(e),s.ledger.storePreview(e),e.floor!==e.saved?.floor&&_t(e),await ud(s.ledger,
 e),await s.threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.newest?.sender)||void 0,s.outbox.forgetSent(e),e.left&&
 s.resets.settleLeft(e),e.stale&&=!s.ledger.isFeed(e.id),!e.saved&&s.ledger.account.forgotten?.includes(e.id)&&(s.link.setForgotten(
 e.id,!1),s.link.relist()),s.settings.settleDialog(e);let t=e.saved?.unread??0;e.unread!==t&&s.ledger.emit({kind:"unread",
@@ -1482,7 +1484,7 @@ ledger.pending.add(e)}async function hl(s,e){ml(s),s.link.connect(e),s.subscript
 reset(),s.reports.reset(),s.ledger.hasDialog.clear(),s.ledger.unknownSources.clear(),await Ho(s,s.ledger.inbox,!0),s.ledger.
 config.withoutPushes||(await Ho(s,s.ledger.deviceInbox,!1),await Ho(s,Si,!0));for(let t of s.ledger.timelines.values())Object.
 assign(t,os),s.holes.endPull(t),s.ledger.pending.add(t);s.dialogs.beginListing()}function ml(s){s.link.up=!1,s.audiences.
-disconnect(),s.outbox.disconnect()}var Tn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.queued=Promise.resolve();this.#e=!!t.readOnly,
+disconnect(),s.outbox.disconnect()}var _n=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.queued=Promise.resolve();this.#e=!!t.readOnly,
 this.#r()}#e;#t;static async open(e){let t=new lr(e.store);return new s(e,t,await fl(t,e))}take(e){let t=this.queued.then(
 ()=>this.failed?Promise.reject(this.failed):e());return this.queued=t.catch(()=>this.#i()),t}fail(e){this.failed||(this.
 failed=e,clearTimeout(this.#t),this.keeper?.failed(e))}recover(){let e=async()=>{this.disk.readOnly&&(await this.disk.probe(),
@@ -1500,7 +1502,7 @@ watch(i),call:i=>this.#O(i),shownChanged:()=>this.#U(),overlayChanged:i=>this.#i
 i)}),this.#t=new Ys(e,{connected:i=>this.#I(i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#B({kind:"refused",timeline:"",
 reason:r.title}):this.#r.watching(i),measured:i=>this.#$(i),disconnected:()=>this.#j(),statusChanged:()=>this.#D(),suspending:()=>this.#R(
 (i,r)=>i.flush(r,!0))})}#e;#t;#i;#s;#r;#n;#o=new dr;#a={listLoaded:!1,caughtUp:!1,readOnly:!1,clockOffset:0,clockError:0};#d;#l;#h;#m=new ar;#c;#f;#v=!1;#y=0;#p=0;static async open(e){
-await _a();let t=await Tn.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#C()).catch(
+await Ta();let t=await _n.open(e).catch(r=>Promise.reject(K(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#C()).catch(
 r=>t.fail(K(r,"STORE"))),t.failed)throw t.failed;return i}get#u(){return this.#e.replica}get status(){let{status:e}=this.#t;
 return{...e,...this.#a,caughtUp:this.#a.caughtUp&&e.phase==="online"}}get clockOffset(){return this.#u.clockOffset}get offline(){
 return!this.#t.wanted}#g={submit:e=>this.#b((t,i)=>t.submit(i,e,{salted:!0})),submitTimed:e=>this.#g.submit(e),submitMerging:e=>this.#g.
@@ -1513,18 +1515,18 @@ n,e,t,i)),clear:e=>this.#b((t,i)=>t.clear(i,e)),hide:e=>this.#b((t,i)=>t.hide(i,
 updateDialog(r,e,t)),forget:e=>(this.#k(),this.#b((t,i)=>(this.#n.priorities.forget(e),t.forget(i,e)))),evict:e=>this.#e.
 take(()=>{let t=i=>{for(let r of this.#s.handlers.keys())i.keepUnconsumed(r);return i.evict(this.#M(),e)};return this.#e.
 disk.readOnly?this.#e.force(t):this.#S(t)}),usage:()=>this.#L(e=>e.usage()),watch:async(e,t,i="")=>{let r=this.#r.watch(
-i,[e,t]);for(let n of r)this.#B({kind:"news",frame:{presence:n}})},search:e=>this.#t.search(e),call:(e,t)=>t&&this.#x?this.#_(
-e):this.#O(e),setOnline:async e=>{if(!e)return this.#T(()=>this.#t.setOnline(!1));this.#t.setOnline(!0),this.#e.disk.readOnly&&
+i,[e,t]);for(let n of r)this.#B({kind:"news",frame:{presence:n}})},search:e=>this.#t.search(e),call:(e,t)=>t&&this.#x?this.#T(
+e):this.#O(e),setOnline:async e=>{if(!e)return this.#_(()=>this.#t.setOnline(!1));this.#t.setOnline(!0),this.#e.disk.readOnly&&
 await this.#e.recover()},stats:async()=>this.#u.stats(),messages:(e,t)=>this.#L(()=>this.#u.messages(e,t)).then(i=>i.filter(
 r=>this.#u.isMessage(r)).map(Z)),logout:()=>this.close().then(()=>ni(this.options.store))};run(e,...t){return this.#c?this.#c.
 then(()=>this.run(e,...t)):this.#g[e](...t)}observe(e,t,i){if(za(e))return Ni(()=>this.#r.observe(e,t),i);if(e.of!=="syn\
 ced")return this.#i.add(e,t);let r={resolve:t,reject:i??gt};return this.#G(r).catch(r.reject),this.#o.add(r)}consume(e,t){
 this.#s.handlers.set(e,t),this.#u.keepUnconsumed(e),this.#P(async()=>this.#W(this.#u.timelines().map(i=>i.id)))}leave(e){
 this.#r.watch(e,[[],[]]),this.#P(()=>this.#n.apply(this.#n.priorities.leave(e)))}close(e=()=>this.#w()){return this.#c?this.#c.
-then(()=>this.close(e)):(this.#P(async()=>this.#v=!0),this.#T(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),
-e}#w(){return this.#e.take(async()=>this.#e.fail(ve())).catch(ys)}async#T(e){if(!this.#x)return e();let t=new Promise(i=>{
+then(()=>this.close(e)):(this.#P(async()=>this.#v=!0),this.#_(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),
+e}#w(){return this.#e.take(async()=>this.#e.fail(ve())).catch(ys)}async#_(e){if(!this.#x)return e();let t=new Promise(i=>{
 let r=setTimeout(i,mh);this.#R((n,o)=>(this.#f=()=>{clearTimeout(r),i()},n.flush(o,!0)))});return this.#c=t.then(e).finally(
-()=>this.#c=this.#f=void 0),this.#c}get#x(){let{phase:e,receiptsOnScreen:t}=this.#t.status;return e==="online"&&!!t}#_(e){
+()=>this.#c=this.#f=void 0),this.#c}get#x(){let{phase:e,receiptsOnScreen:t}=this.#t.status;return e==="online"&&!!t}#T(e){
 return this.#e.take(async()=>{let t=await this.#u.flush(this.#M(),!1);return this.#d?.upgraded&&t.frames.push(e),this.#E(
 t),{}})}#k(){return this.#F((e,t)=>e.flush(t,!1)).then(()=>this.#m.flush(),ys)}async#O(e){return this.#x&&await this.#k(),
 this.#t.call(e).finally(()=>this.#z(e))}async#C(){await this.#n.load();let{readOnly:e}=this.#e.disk,{listLoaded:t}=this.#u.
@@ -1556,7 +1558,7 @@ this.#B(d);this.#W(n),this.#r.shown.all.size+this.#n.priorities.beneath.size>0&&
 this.#o.waiting)&&this.#P(()=>this.#V(t))}#N(e){if(clearTimeout(this.#h),e===void 0)return;let t=Math.min(Math.max(0,e-this.#M()),
 2**31-1);this.#h=setTimeout(()=>this.#R((i,r)=>i.tick(r)),t)}#B(e){if(this.#e.disk.readOnly)return;this.#r.take(e);let{onEvent:t}=this.
 options;t&&queueMicrotask(()=>t(Wa(e)))}#W(e){if(!this.#e.disk.readOnly)for(let t of e)this.#s.wake(t,this.#u.timeline(t))}};
-function ys(){}var _n=class s{#e;#t;#i=new Gs;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
+function ys(){}var Tn=class s{#e;#t;#i=new Gs;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
 ll(e);let t=i=>Ii.open({...e,offline:i});return new s(e.user,new ai(await t(e.offline),t,e.store))}async send(e,t){return kn(
 t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return kn(i),this.submit({...i,kind:"edit",timeline:e,
 target:t})}recall(e,t){return this.submit({kind:"recall",timeline:e,target:t})}react(e,t,i){return this.#s("react",e,t,i)}unreact(e,t,i){
@@ -1647,13 +1649,13 @@ ConstraintError")throw o}throw i.end(),this.end()}};function $o(s,e,t){return ne
 e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(Go));n.oncomplete=
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}async function Qo(s){me(globalThis.navigator?.locks,"navigator.locks","use Device.open"),me(globalThis.BroadcastChannel,
 "BroadcastChannel","use Device.open"),cl(s);let e=async i=>{let r=new Jo({...s,offline:i});return await r.opened,r},t=new ai(
-await e(s.offline),e);return bh(t,vl(s)),new _n(s.user,t)}var vl=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function bh(s,e){
+await e(s.offline),e);return bh(t,vl(s)),new Tn(s.user,t)}var vl=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function bh(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
 tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var bl=1e3,vh=2,Ko=6,Jo=class{constructor(e){this.options=e;this.#e=
 Qt();this.#s=new AbortController;this.#n=new Map;this.#o=new Map;this.#d=0;this.#m=0;this.#c=!1;this.#f=Date.now();this.
 status=ri;this.#v=new oi;this.#t=vl(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
 this.#a=new On(this.#t,!e.store,t,i=>this.#q(i)),this.#r=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=
-({data:r})=>this.#T(r),this.#w({is:"who",from:this.#e});let i=setInterval(()=>this.#I(),bl);return this.#a.run().finally(
+({data:r})=>this.#_(r),this.#w({is:"who",from:this.#e});let i=setInterval(()=>this.#I(),bl);return this.#a.run().finally(
 ()=>clearInterval(i))}).catch(i=>this.#O(K(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run(
 "stats").then(()=>this.run("stats"))}#e;#t;#i;#s;#r;#n;#o;#a;#d;#l;#h;#m;#c;#f;#v;get clockOffset(){return this.status.clockOffset}run(e,...t){
 return e==="logout"&&this.#s.signal.aborted?this.#p():(e==="setOnline"&&(this.offline=!t[0]),this.#y(e,t).then(i=>(this.#v.
@@ -1665,13 +1667,13 @@ this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#O(ve());t
 await this.#r,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ve();let t=await(this.options.
 store??zo)(this.#t);await ni(t).finally(()=>t.close?.())})}#u(e){let t=++this.#d;return this.#n.set(t,e),this.#l&&this.#g(
 t,e),t}#g(e,{request:t}){this.#w({is:"request",from:this.#e,to:this.#l,id:e,request:t})}#w(e){this.#s.signal.aborted||((!e.
-to||e.to!==this.#e&&e.to!==this.#h?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#T(e)))}#T(e){if(!this.#s.signal.
+to||e.to!==this.#e&&e.to!==this.#h?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#_(e)))}#_(e){if(!this.#s.signal.
 aborted&&(this.#h?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&this.#j(
 e.from),e.is){case"holder":return this.#l||(this.offline=!!e.offline),this.#x(e.from);case"result":return e.from===this.#l?
 this.#k(e.id,e.result,e.error):void 0;case"online":return void(this.offline=!e.online);case"event":return this.options.onEvent?.(
 e.event);case"failed":return this.#O(new M(e.error.reason,e.error.message))}}#x(e){if(e===this.#l)return;let t=!!this.#l;
-this.#l=e,this.#c=!1;let i=[...this.#n];this.#v.repeat(this),this.#_(e,t,i),this.offline&&this.#u({request:{command:"set\
-Online",args:[!1]},resolve(){}})}#_(e,t=!0,i=[...this.#n]){for(let[r,n]of i)n.repeated=t,t&&"query"in n.request&&this.#w(
+this.#l=e,this.#c=!1;let i=[...this.#n];this.#v.repeat(this),this.#T(e,t,i),this.offline&&this.#u({request:{command:"set\
+Online",args:[!1]},resolve(){}})}#T(e,t=!0,i=[...this.#n]){for(let[r,n]of i)n.repeated=t,t&&"query"in n.request&&this.#w(
 {is:"unsubscribe",from:this.#e,to:e,id:r}),this.#g(r,n)}#k(e,t,i){let r=this.#n.get(e);r&&(i||"command"in r.request)&&this.#n.
 delete(e),!i||r?.repeated&&i.reason==="MESSAGE_ID_CONFLICT"?r?.resolve(t):r?.reject?.(new M(i.reason,i.message))}#O(e){if(!this.#s.
 signal.aborted){this.#s.abort(e),this.#i.close();for(let t of this.#n.keys())this.#C(t)}}#C(e){let{request:t,reject:i}=this.#n.
@@ -1679,10 +1681,10 @@ get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,erro
 us"&&queueMicrotask(()=>this.#k(e,n)),("command"in t||t.query.of==="synced")&&i?.(r)}async#q(e){let t={...this.options,offline:this.
 offline},i=this.#t,r=()=>t.store?.(i)??zo(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#w.
 bind(this)};this.#h=new Sn(n,e),await this.#h.run()}#I(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>Ko*bl;
-if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#h?.term.id&&this.#_(this.#l),++this.#m%vh===0&&this.#w({is:"who",from:this.#e}),
+if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#h?.term.id&&this.#T(this.#l),++this.#m%vh===0&&this.#w({is:"who",from:this.#e}),
 !(this.#m<Ko)){if(!this.#c){this.#c=!0;let t=et(se("the tab that holds the store does not answer"));this.#D({...this.status,
 phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#m>=Ko).catch(()=>{})}}#j(e){this.#m=0,!(e!==this.#l||
-!this.#c)&&(this.#c=!1,this.#_(e))}#D(e){for(let[t,{request:i}]of this.#n)"query"in i&&i.query.of==="status"&&queueMicrotask(
+!this.#c)&&(this.#c=!1,this.#T(e))}#D(e){for(let[t,{request:i}]of this.#n)"query"in i&&i.query.of==="status"&&queueMicrotask(
 ()=>this.#k(t,e))}};function yl(s){let e=s.shift(),t=(e.hello?21e3:16e4)-JSON.stringify(e).length,i=[];for(;s.length>0&&i.length<60;){let{history:r,
 ...n}=s[0];if(t-=JSON.stringify(s[0]).length+1,t<0||n.report||r&&(!e.hello||i.length>0))break;s.shift(),r&&(e={...e,history:r}),
 e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function Yo({
@@ -1703,19 +1705,19 @@ return this.#e("join",{conversation:e})}leave(e){return this.#e("leave",{convers
 rs",{conversation:e,members:t})}remove(e,t){return this.#e("remove",{conversation:e,user:t})}rename(e,t){return this.#e(
 "rename",{conversation:e,title:t})}setTimer(e,t){return this.#e("timer",{conversation:e,seconds:t})}setPermissions(e,t){
 return this.#e("permissions",{conversation:e,...t})}ask(e,t){return this.#e("ask",{conversation:e,seq_id:t})}pushKey(){return this.#e(
-"push-key",{})}subscribe(e){return this.#e("subscription",{subscription:e})}async#e(e,t){return ws(e,t,await this.token())}};var Tl=11;function xh(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===Tl||s.nodeType===Tl)){for(var d=t.length-1;d>=
+"push-key",{})}subscribe(e){return this.#e("subscription",{subscription:e})}async#e(e,t){return ws(e,t,await this.token())}};var _l=11;function xh(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===_l||s.nodeType===_l)){for(var d=t.length-1;d>=
 0;d--)i=t[d],r=i.name,n=i.namespaceURI,o=i.value,n?(r=i.localName||r,a=s.getAttributeNS(n,r),a!==o&&(i.prefix==="xmlns"&&
 (r=i.name),s.setAttributeNS(n,r,o))):(a=s.getAttribute(r),a!==o&&s.setAttribute(r,o));for(var l=s.attributes,c=l.length-
 1;c>=0;c--)i=l[c],r=i.name,n=i.namespaceURI,n?(r=i.localName||r,e.hasAttributeNS(n,r)||s.removeAttributeNS(n,r)):e.hasAttribute(
-r)||s.removeAttribute(r)}}var Cn,Th="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,_h=!!ae&&"cont\
+r)||s.removeAttribute(r)}}var Cn,_h="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,Th=!!ae&&"cont\
 ent"in ae.createElement("template"),Mh=!!ae&&ae.createRange&&"createContextualFragment"in ae.createRange();function Oh(s){
 var e=ae.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function Sh(s){Cn||(Cn=ae.createRange(),
 Cn.selectNode(ae.body));var e=Cn.createContextualFragment(s);return e.childNodes[0]}function Ph(s){var e=ae.createElement(
-"body");return e.innerHTML=s,e.childNodes[0]}function Rh(s){return s=s.trim(),_h?Oh(s):Mh?Sh(s):Ph(s)}function Dn(s,e){var t=s.
+"body");return e.innerHTML=s,e.childNodes[0]}function Rh(s){return s=s.trim(),Th?Oh(s):Mh?Sh(s):Ph(s)}function Dn(s,e){var t=s.
 nodeName,i=e.nodeName,r,n;return t===i?!0:(r=t.charCodeAt(0),n=i.charCodeAt(0),r<=90&&n>=97?t===i.toUpperCase():n<=90&&r>=
-97?i===t.toUpperCase():!1)}function Ch(s,e){return!e||e===Th?ae.createElement(s):ae.createElementNS(e,s)}function Dh(s,e){
+97?i===t.toUpperCase():!1)}function Ch(s,e){return!e||e===_h?ae.createElement(s):ae.createElementNS(e,s)}function Dh(s,e){
 for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function ea(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
-s[t]?s.setAttribute(t,""):s.removeAttribute(t))}var _l={OPTION:function(s,e){var t=s.parentNode;if(t){var i=t.nodeName.toUpperCase();
+s[t]?s.setAttribute(t,""):s.removeAttribute(t))}var Tl={OPTION:function(s,e){var t=s.parentNode;if(t){var i=t.nodeName.toUpperCase();
 i==="OPTGROUP"&&(t=t.parentNode,i=t&&t.nodeName.toUpperCase()),i==="SELECT"&&!t.hasAttribute("multiple")&&(s.hasAttribute(
 "selected")&&!e.selected&&(s.setAttribute("selected","selected"),s.removeAttribute("selected")),t.selectedIndex=-1)}ea(s,
 e,"selected")},INPUT:function(s,e){ea(s,e,"checked"),ea(s,e,"disabled"),s.value!==e.value&&(s.value=e.value),e.hasAttribute(
@@ -1735,13 +1737,13 @@ v(S)!==!1&&(P&&P.removeChild(S),x(S),Re(S,V))}function We(S){if(S.nodeType===ks|
 var V=d(P);V&&(Y[V]=P),We(P),P=P.nextSibling}}We(t);function Xe(S){c(S);for(var P=S.firstChild;P;){var V=P.nextSibling,A=d(
 P);if(A){var F=Y[A];F&&Dn(P,F)?(P.parentNode.replaceChild(F,P),$e(F,P)):Xe(P)}else Xe(P);P=V}}function he(S,P,V){for(;P;){
 var A=P.nextSibling;(V=d(P))?Pe(V):Ce(P,S,!0),P=A}}function $e(S,P,V){var A=d(P);if(A&&delete Y[A],!V){var F=m(S,P);if(F===
-!1||(F instanceof HTMLElement&&(S=F,We(S)),s(S,P),g(S),j(S,P)===!1))return}S.nodeName!=="TEXTAREA"?Vt(S,P):_l.TEXTAREA(S,
+!1||(F instanceof HTMLElement&&(S=F,We(S)),s(S,P),g(S),j(S,P)===!1))return}S.nodeName!=="TEXTAREA"?Vt(S,P):Tl.TEXTAREA(S,
 P)}function Vt(S,P){var V=U(S,P),A=P.firstChild,F=S.firstChild,Kt,Ze,Jt,Ms,mt;e:for(;A;){for(Ms=A.nextSibling,Kt=d(A);!V&&
 F;){if(Jt=F.nextSibling,A.isSameNode&&A.isSameNode(F)){A=Ms,F=Jt;continue e}Ze=d(F);var Os=F.nodeType,ft=void 0;if(Os===
 A.nodeType&&(Os===ks?(Kt?Kt!==Ze&&((mt=Y[Kt])?Jt===mt?ft=!1:(S.insertBefore(mt,F),Ze?Pe(Ze):Ce(F,S,!0),F=mt,Ze=d(F)):ft=
 !1):Ze&&(ft=!1),ft=ft!==!1&&Dn(F,A),ft&&$e(F,A)):(Os===Ol||Os==Sl)&&(ft=!0,F.nodeValue!==A.nodeValue&&(F.nodeValue=A.nodeValue))),
 ft){A=Ms,F=Jt;continue e}Ze?Pe(Ze):Ce(F,S,!0),F=Jt}if(Kt&&(mt=Y[Kt])&&Dn(mt,A))V||de(S,mt),$e(mt,A);else{var ro=l(A);ro!==
-!1&&(ro&&(A=ro),A.actualize&&(A=A.actualize(S.ownerDocument||ae)),de(S,A),Xe(A))}A=Ms,F=Jt}he(S,F,Ze);var xa=_l[S.nodeName];
+!1&&(ro&&(A=ro),A.actualize&&(A=A.actualize(S.ownerDocument||ae)),de(S,A),Xe(A))}A=Ms,F=Jt}he(S,F,Ze);var xa=Tl[S.nodeName];
 xa&&xa(S,P)}var z=t,ht=z.nodeType,zt=i.nodeType;if(!L){if(ht===ks)zt===ks?Dn(t,i)||(x(t),z=Dh(t,Ch(i.nodeName,i.namespaceURI))):
 z=i;else if(ht===Ol||ht===Sl){if(zt===ht)return z.nodeValue!==i.nodeValue&&(z.nodeValue=i.nodeValue),z;z=i}}if(z===i)x(t);else{
 if(i.isSameNode&&i.isSameNode(z))return;if($e(z,i,L),le)for(var io=0,gc=le.length;io<gc;io++){var so=Y[le[io]];so&&Ce(so,
@@ -1755,7 +1757,7 @@ s.textContent!==e&&(s.textContent=e)}function Se(s,e){s.addEventListener("click"
 e(i.dataset)})}async function xs(s,e){let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),f(s,"\
 .error").textContent=""}catch(i){f(s,".error").textContent=i.message}t.forEach(i=>i.disabled=!1)}function An(s,e){s.onsubmit=
 t=>{t.preventDefault(),xs(s,()=>e(i=>String(new FormData(s).get(i)??"").trim()))}}function Ln(s,e){return e.dataset.colour=
-String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var Ts="service:chat",ta=Ts+"#bot",$=s=>s===ta?"Chat bot":D(s).replace(/^user:/,"");var ji=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
+String([...s].reduce((t,i)=>(t*31+i.codePointAt(0))%1009,0)%6),e}var _s="service:chat",ta=_s+"#bot",$=s=>s===ta?"Chat bot":D(s).replace(/^user:/,"");var ji=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0,optimistic:!0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){
 return this.#t.size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;
 let t=e?50/2:0;this.windows=this.filters.map(()=>{}),this.#s({around:e,count:50-t,after:t})}older(){this.#s({count:this.#e.
@@ -1767,7 +1769,7 @@ delete(r),i()})),i()}};var qn={recalled:!0,text:"Message removed",attributes:{},
 text:"Message of a blocked user"},Ih=s=>!!G(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,En=s=>s.type!=="react\
 ion"&&s.type!=="about"&&!Ih(s),sa=({reason:s})=>s==="PARTICIPANTS_CHANGED"||s==="DIVERGED"||s==="INHERITED";function In(s){
 return{id:s.message_id,seq:u(s),sender:$(s.sender),text:bt(s),time:new Date(s.client_time??s.server_time??Date.now()),attributes:s.
-attributes??{},edited:s.sender!==ta&&!!(s.revision??s.attributes?.edited),tags:ue(s),root:E(s),notice:s.sender===Ts,...s.
+attributes??{},edited:s.sender!==ta&&!!(s.revision??s.attributes?.edited),tags:ue(s),root:E(s),notice:s.sender===_s,...s.
 revision?.redacted&&qn,...s.revision?.expired&&qh}}function ra(s,e){return{id:s.id,seq:0,sender:e,text:bt(s),time:new Date(
 s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:ue(s),root:E(s),edited:s.kind==="edit",...s.kind==="\
 recall"&&qn}}function ct(s,e){let t=Number(s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(
@@ -1829,7 +1831,7 @@ members.map(r=>r.principal)??[],i=new Set([...t,...this.conversations.flatMap(r=
 this.live.watch([...i])}take(e){e.kind==="history_changed"&&(this.current?.openThread(0),this.#t.forEach(t=>t.removed.clear())),
 e.kind==="revised"&&e.new.revision?.redacted&&this.#t.get(e.timeline)?.removed.add(u(e.new)),e.kind==="arrived"&&this.questions.
 delete(e.new.message_id)&&this.backend.ask(e.timeline,u(e.new)).catch(console.warn),!(e.kind!=="arrived"||e.timeline!==this.
-openId)&&e.new.sender===Ts&&this.current?.readMembers()}#o(e){this.#r?.(),this.#s=void 0,this.#r=void 0,!(!e||this.#t.has(
+openId)&&e.new.sender===_s&&this.current?.readMembers()}#o(e){this.#r?.(),this.#s=void 0,this.#r=void 0,!(!e||this.#t.has(
 e))&&(this.#r=this.device.window(e,0,1,({timeline:t})=>{t.hidden&&(this.#s=t,this.#d(this.#i))}))}#a(){let e=this.current;
 this.live.show(e&&!e.timeline.left?e.id:""),!(!e||e.pager.isOpen)&&(e.open(this.#e),e.readMembers())}#d(e){this.#i=e,e.some(
 i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=new Map;for(let i of this.#s?[this.#s,...e]:e){if(i.left&&
@@ -1960,7 +1962,7 @@ e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[b("
 pener noreferrer"},i),e.slice(i.length)]})}function Jh(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}function nc(s){let{user:e}=s.account,t=ct(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
 ...ct(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...ct(o,e),...rc(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
-...Qh(s,t),...rc(s)].sort((r,n)=>i(r)-i(n))}function _s(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
+...Qh(s,t),...rc(s)].sort((r,n)=>i(r)-i(n))}function Ts(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
 sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function Qh({window:s,withReplies:e,account:t},i){let r=ct(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.seq)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>!l.seq||(l.pending?.reason||d(l))&&!n.has(
@@ -1969,7 +1971,7 @@ e.user),text:`${i.removed?"Take back":"React"} ${i.key}`}:[]})}var Yh={queued:"W
 ice",rejected:"Not sent"},Xh={PARTICIPANTS_CHANGED:"The server was restored, and the members may have changed. Send this\
  to those who are here now?",INHERITED:"This device was restored from a backup, in which this was not yet sent. Send it \
 now?"};function oc(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.window?.tagged?.count??
-0,e.filter(c=>c.root).length),o=[...e,...ct(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=_s(s,e),d=e.flatMap(
+0,e.filter(c=>c.root).length),o=[...e,...ct(r?s.window:s.withReplies,s.account.user),...s.quotes.lines],a=Ts(s,e),d=e.flatMap(
 (c,m)=>{let[g,v]=[e[m-1],e[m+1]],x=aa(c.time),j=!g||aa(g.time)!==x,U=j&&b("li",{class:"day"},x);if(c.notice)return[U,b("\
 li",{class:"notice","data-key":c.id},c.text)];let de=j||g.seq===r||$n(g)!==$n(c),{pending:L,recalled:Y}=c,le=i(c),Pe=!v||
 !i(v)||!v.seq,Re=L?.state==="queued"||L?.state==="unknown",Ce=!le&&ic(c,s.account.principal),We=Rt({message:!0,own:le,mentioned:Ce,
@@ -2023,11 +2025,11 @@ this device";W(f(r,".loading"),n.loading&&n.windows[0]&&t.length===0?o:""),i()})
 e),n.loading||this.#a(e))}#n(e){let t=this.account.current;t?.has(e)||t?.pager.open(e),e||this.#e.toEnd(),this.#r=!0,this.
 account.changed()}#o(e,t){if(t.seq||this.focusEnd(),!t.seq||t.reached&&this.#e.scrolled){this.#s=void 0;return}let i=e.withReplies?.
 messages.find(o=>u(o)===t.seq);if(i&&E(i)&&!e.replies&&!t.unread)return this.account.device.markTagRead(e.id,ce(E(i)),t.
-seq),this.#r=!0,e.openThread(E(i),t.seq);let r=t.unread?_s(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
+seq),this.#r=!0,e.openThread(E(i),t.seq);let r=t.unread?Ts(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
 (r??=this.#t.find(({seq:o,notice:a})=>o>t.seq&&!a),this.#s=void 0);let n=r&&this.#e.itemOf(r.seq);n&&(t.reached||n.focus(
 {preventScroll:!0}),t.reached=!0,this.#e.centre(n))}#a({pager:e,hasOlder:t}){let{scrolled:i,nearTop:r,nearBottom:n,atEnd:o}=this.#e;
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
-dc(e,t.atEnd&&this.#i,i),f(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=_s(e,this.#t);e.unreadSeen||=
+dc(e,t.atEnd&&this.#i,i),f(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Ts(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,f(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
 e.pager.loading;let n=this.#t.filter(o=>Wn(o)&&i(o.seq)).map(Wn);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Fi={week:604800,day:86400,hour:3600,minute:60,second:1},om=[0,30,5*Fi.minute,Fi.hour,Fi.day,Fi.week,4*Fi.week];function wa(s){
 let[e,t]=Object.entries(Fi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function lc({account:s,id:e,timeline:{

@@ -1515,11 +1515,12 @@ export interface Timeline {
   /** Of the messages. Entries of an inbox count nothing. */
   bytes?: string;
   created_at?: string;
+  /** The server time of the last entry, which may be an edit, a redaction or an expiry. */
   last_server_time?: string;
-  /** That of the last message. */
+  /** The digest of the last entry. */
   digest?: string;
   /**
-   * That of the message before first_seq_id, if that is above 1: what is retained can
+   * The digest of the entry before first_seq_id, if that is above 1: what is retained can
    * still be verified from its start.
    */
   trimmed_digest?: string;
@@ -1527,6 +1528,11 @@ export interface Timeline {
   attributes?: Record<string, string>;
   /** How many participants it has. Only in the answers of GetTimeline and ListTimelines. */
   participant_count?: string;
+  /**
+   * The server time of the newest message that is not silent; absent if the timeline holds none. No edit, redaction,
+   * expiry or reaction changes it. Only in the answers of GetTimeline and ListTimelines.
+   */
+  active_at?: string;
 }
 
 /** MessageSummary is what later messages say of one message. */

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,7 +26,8 @@ func timelinesCommand(a *kit.App) *cobra.Command {
 		Use:        "timelines [TIMELINE…]",
 		SuggestFor: []string{"list", "ls"},
 		Short:      "List timelines",
-		Long:       "List the named timelines or, without names, all timelines.",
+		Long: `List the named timelines or, without names, all timelines. LAST TIME is that of the last entry,
+which may be an edit or a redaction. Activity is the time of the last message that is not silent.`,
 		Example: `  tidemark timelines --prefix conv/
   tidemark timelines --sort bytes --top 10
   tidemark timelines conv/7 conv/42`,
@@ -59,6 +61,9 @@ func timelinesCommand(a *kit.App) *cobra.Command {
 				}
 				if err != nil {
 					return err
+				}
+				if order == tidemarkv1.TimelineOrder_TIMELINE_ORDER_ACTIVITY {
+					return printTimelinesWith(a, timelines, "LAST MESSAGE", activeTime)
 				}
 				return printTimelines(a, timelines)
 			})
@@ -134,6 +139,15 @@ func countTimelines(
 }
 
 func printTimelines(a *kit.App, timelines []client.Timeline) error {
+	return printTimelinesWith(a, timelines, "LAST TIME", func(t *client.Timeline) time.Time { return t.LastTime })
+}
+
+func activeTime(t *client.Timeline) time.Time { return t.ActiveTime }
+
+// printTimelinesWith takes the title and the values of the column that shows a time.
+func printTimelinesWith(
+	a *kit.App, timelines []client.Timeline, title string, timeOf func(*client.Timeline) time.Time,
+) error {
 	documents := make([]timelineDocument, len(timelines))
 	for i, timeline := range timelines {
 		documents[i] = timelineDocumentOf(timeline)
@@ -145,10 +159,10 @@ func printTimelines(a *kit.App, timelines []client.Timeline) error {
 		}
 		timed := slices.ContainsFunc(timelines, func(t client.Timeline) bool { return t.Timer() > 0 })
 		row := t.RowsWith(optional, timed)
-		row("TIMELINE", "FIRST", "LAST", "COUNT", "BYTES", "LAST TIME", "DIGEST", "LIFETIME", "TIMER")
+		row("TIMELINE", "FIRST", "LAST", "COUNT", "BYTES", title, "DIGEST", "LIFETIME", "TIMER")
 		for _, timeline := range timelines {
 			row(timeline.ID, timeline.First, timeline.Last, timeline.Count, kit.ByteText(timeline.Bytes),
-				timeline.LastTime, timeline.Digest, cmp.Or(ageText(timeline.Lifetime()), "-"),
+				timeOf(&timeline), timeline.Digest, cmp.Or(ageText(timeline.Lifetime()), "-"),
 				cmp.Or(ageText(timeline.Timer()), "-"))
 		}
 	})

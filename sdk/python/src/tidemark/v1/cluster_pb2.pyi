@@ -113,11 +113,15 @@ class Job(_message.Message):
     def __init__(self, name: _Optional[str] = ..., backlog: _Optional[int] = ..., backlog_is_lower_bound: _Optional[bool] = ..., oldest_due_age: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., last_success_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., failures: _Optional[int] = ..., failing_for: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ..., failure: _Optional[str] = ..., held_reason: _Optional[str] = ...) -> None: ...
 
 class StatusRequest(_message.Message):
-    __slots__ = ()
-    def __init__(self) -> None: ...
+    __slots__ = ("busiest", "busiest_of_node")
+    BUSIEST_FIELD_NUMBER: _ClassVar[int]
+    BUSIEST_OF_NODE_FIELD_NUMBER: _ClassVar[int]
+    busiest: int
+    busiest_of_node: bool
+    def __init__(self, busiest: _Optional[int] = ..., busiest_of_node: _Optional[bool] = ...) -> None: ...
 
 class StatusResponse(_message.Message):
-    __slots__ = ("node_id", "version", "role", "leader_id", "leader_client_address", "term", "commit_index", "applied_index", "first_log_index", "last_log_index", "snapshot_index", "members", "disk_used_bytes", "disk_free_bytes", "started_at", "not_serving_reason", "log_store", "store_format_version", "cluster_id", "epoch", "parent", "cluster_time", "retention_held_reason", "sparing_reason", "warnings", "jobs", "jobs_unknown_reason", "standby", "upgrade_held_reason", "setting_differences", "deadlines", "backup_schedules", "restore_point")
+    __slots__ = ("node_id", "version", "role", "leader_id", "leader_client_address", "term", "commit_index", "applied_index", "first_log_index", "last_log_index", "snapshot_index", "members", "disk_used_bytes", "disk_free_bytes", "started_at", "not_serving_reason", "log_store", "store_format_version", "cluster_id", "epoch", "parent", "cluster_time", "retention_held_reason", "sparing_reason", "warnings", "jobs", "jobs_unknown_reason", "standby", "upgrade_held_reason", "setting_differences", "deadlines", "backup_schedules", "restore_point", "busiest")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     ROLE_FIELD_NUMBER: _ClassVar[int]
@@ -151,6 +155,7 @@ class StatusResponse(_message.Message):
     DEADLINES_FIELD_NUMBER: _ClassVar[int]
     BACKUP_SCHEDULES_FIELD_NUMBER: _ClassVar[int]
     RESTORE_POINT_FIELD_NUMBER: _ClassVar[int]
+    BUSIEST_FIELD_NUMBER: _ClassVar[int]
     node_id: str
     version: str
     role: str
@@ -184,7 +189,40 @@ class StatusResponse(_message.Message):
     deadlines: _containers.RepeatedCompositeFieldContainer[Deadline]
     backup_schedules: _containers.RepeatedCompositeFieldContainer[BackupSchedule]
     restore_point: _timestamp_pb2.Timestamp
-    def __init__(self, node_id: _Optional[str] = ..., version: _Optional[str] = ..., role: _Optional[str] = ..., leader_id: _Optional[str] = ..., leader_client_address: _Optional[str] = ..., term: _Optional[int] = ..., commit_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., first_log_index: _Optional[int] = ..., last_log_index: _Optional[int] = ..., snapshot_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., disk_used_bytes: _Optional[int] = ..., disk_free_bytes: _Optional[int] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., not_serving_reason: _Optional[str] = ..., log_store: _Optional[str] = ..., store_format_version: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., parent: _Optional[_Union[LogPlace, _Mapping]] = ..., cluster_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., retention_held_reason: _Optional[str] = ..., sparing_reason: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ..., jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., jobs_unknown_reason: _Optional[str] = ..., standby: _Optional[bool] = ..., upgrade_held_reason: _Optional[str] = ..., setting_differences: _Optional[_Iterable[_Union[SettingDifference, _Mapping]]] = ..., deadlines: _Optional[_Iterable[_Union[Deadline, _Mapping]]] = ..., backup_schedules: _Optional[_Iterable[_Union[BackupSchedule, _Mapping]]] = ..., restore_point: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
+    busiest: Busiest
+    def __init__(self, node_id: _Optional[str] = ..., version: _Optional[str] = ..., role: _Optional[str] = ..., leader_id: _Optional[str] = ..., leader_client_address: _Optional[str] = ..., term: _Optional[int] = ..., commit_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., first_log_index: _Optional[int] = ..., last_log_index: _Optional[int] = ..., snapshot_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., disk_used_bytes: _Optional[int] = ..., disk_free_bytes: _Optional[int] = ..., started_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., not_serving_reason: _Optional[str] = ..., log_store: _Optional[str] = ..., store_format_version: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., parent: _Optional[_Union[LogPlace, _Mapping]] = ..., cluster_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., retention_held_reason: _Optional[str] = ..., sparing_reason: _Optional[str] = ..., warnings: _Optional[_Iterable[str]] = ..., jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., jobs_unknown_reason: _Optional[str] = ..., standby: _Optional[bool] = ..., upgrade_held_reason: _Optional[str] = ..., setting_differences: _Optional[_Iterable[_Union[SettingDifference, _Mapping]]] = ..., deadlines: _Optional[_Iterable[_Union[Deadline, _Mapping]]] = ..., backup_schedules: _Optional[_Iterable[_Union[BackupSchedule, _Mapping]]] = ..., restore_point: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., busiest: _Optional[_Union[Busiest, _Mapping]] = ...) -> None: ...
+
+class Busiest(_message.Message):
+    __slots__ = ("timelines", "callers", "total", "missing")
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    CALLERS_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_FIELD_NUMBER: _ClassVar[int]
+    MISSING_FIELD_NUMBER: _ClassVar[int]
+    timelines: _containers.RepeatedCompositeFieldContainer[Load]
+    callers: _containers.RepeatedCompositeFieldContainer[Load]
+    total: Load
+    missing: _containers.RepeatedCompositeFieldContainer[MissingLoad]
+    def __init__(self, timelines: _Optional[_Iterable[_Union[Load, _Mapping]]] = ..., callers: _Optional[_Iterable[_Union[Load, _Mapping]]] = ..., total: _Optional[_Union[Load, _Mapping]] = ..., missing: _Optional[_Iterable[_Union[MissingLoad, _Mapping]]] = ...) -> None: ...
+
+class Load(_message.Message):
+    __slots__ = ("name", "reads", "writes", "time")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    READS_FIELD_NUMBER: _ClassVar[int]
+    WRITES_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    reads: int
+    writes: int
+    time: _duration_pb2.Duration
+    def __init__(self, name: _Optional[str] = ..., reads: _Optional[int] = ..., writes: _Optional[int] = ..., time: _Optional[_Union[datetime.timedelta, _duration_pb2.Duration, _Mapping]] = ...) -> None: ...
+
+class MissingLoad(_message.Message):
+    __slots__ = ("node_id", "reason")
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    node_id: str
+    reason: str
+    def __init__(self, node_id: _Optional[str] = ..., reason: _Optional[str] = ...) -> None: ...
 
 class SettingDifference(_message.Message):
     __slots__ = ("flag", "groups", "unchanged_for")

@@ -15,7 +15,7 @@ _sym_db = _symbol_database.Default()
 from tidemark.v1 import timeline_pb2 as tidemark_dot_v1_dot_timeline__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x16tidemark/v1/http.proto\x12\x0btidemark.v1\x1a\x1atidemark/v1/timeline.proto\"\xd0\x01\n\x0bMessagePage\x12&\n\x08messages\x18\x01 \x03(\x0b\x32\x14.tidemark.v1.Message\x12\x14\n\x0c\x66irst_seq_id\x18\x02 \x01(\x04\x12\x13\n\x0blast_seq_id\x18\x03 \x01(\x04\x12\x10\n\x08has_more\x18\x04 \x01(\x08\x12\x17\n\x0fprevious_digest\x18\x05 \x01(\x0c\x12.\n\tsummaries\x18\x06 \x03(\x0b\x32\x1b.tidemark.v1.MessageSummary\x12\x13\n\x0bnext_seq_id\x18\x07 \x01(\x04\"0\n\x0cTimelineMark\x12\x10\n\x08timeline\x18\x01 \x01(\t\x12\x0e\n\x06seq_id\x18\x02 \x01(\x04\"\xe5\x01\n\x07Problem\x12\x0c\n\x04type\x18\x01 \x01(\t\x12\r\n\x05title\x18\x02 \x01(\t\x12\x0e\n\x06status\x18\x03 \x01(\x05\x12\x0e\n\x06\x64\x65tail\x18\x04 \x01(\t\x12\x34\n\x08metadata\x18\x05 \x03(\x0b\x32\".tidemark.v1.Problem.MetadataEntry\x12\x1f\n\x12retry_after_millis\x18\x06 \x01(\rH\x00\x88\x01\x01\x1a/\n\rMetadataEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\x42\x15\n\x13_retry_after_millisB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x16tidemark/v1/http.proto\x12\x0btidemark.v1\x1a\x1atidemark/v1/timeline.proto\"\xe6\x01\n\x0bMessagePage\x12&\n\x08messages\x18\x01 \x03(\x0b\x32\x14.tidemark.v1.Message\x12\x14\n\x0c\x66irst_seq_id\x18\x02 \x01(\x04\x12\x13\n\x0blast_seq_id\x18\x03 \x01(\x04\x12\x10\n\x08has_more\x18\x04 \x01(\x08\x12\x17\n\x0fprevious_digest\x18\x05 \x01(\x0c\x12.\n\tsummaries\x18\x06 \x03(\x0b\x32\x1b.tidemark.v1.MessageSummary\x12\x13\n\x0bnext_seq_id\x18\x07 \x01(\x04\x12\x14\n\x0colder_seq_id\x18\x08 \x01(\x04\"0\n\x0cTimelineMark\x12\x10\n\x08timeline\x18\x01 \x01(\t\x12\x0e\n\x06seq_id\x18\x02 \x01(\x04\"\xe5\x01\n\x07Problem\x12\x0c\n\x04type\x18\x01 \x01(\t\x12\r\n\x05title\x18\x02 \x01(\t\x12\x0e\n\x06status\x18\x03 \x01(\x05\x12\x0e\n\x06\x64\x65tail\x18\x04 \x01(\t\x12\x34\n\x08metadata\x18\x05 \x03(\x0b\x32\".tidemark.v1.Problem.MetadataEntry\x12\x1f\n\x12retry_after_millis\x18\x06 \x01(\rH\x00\x88\x01\x01\x1a/\n\rMetadataEntry\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t:\x02\x38\x01\x42\x15\n\x13_retry_after_millisB$Z\"tidemark/rpc/tidemarkv1;tidemarkv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -26,11 +26,11 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_PROBLEM_METADATAENTRY']._options = None
   _globals['_PROBLEM_METADATAENTRY']._serialized_options = b'8\001'
   _globals['_MESSAGEPAGE']._serialized_start=68
-  _globals['_MESSAGEPAGE']._serialized_end=276
-  _globals['_TIMELINEMARK']._serialized_start=278
-  _globals['_TIMELINEMARK']._serialized_end=326
-  _globals['_PROBLEM']._serialized_start=329
-  _globals['_PROBLEM']._serialized_end=558
-  _globals['_PROBLEM_METADATAENTRY']._serialized_start=488
-  _globals['_PROBLEM_METADATAENTRY']._serialized_end=535
+  _globals['_MESSAGEPAGE']._serialized_end=298
+  _globals['_TIMELINEMARK']._serialized_start=300
+  _globals['_TIMELINEMARK']._serialized_end=348
+  _globals['_PROBLEM']._serialized_start=351
+  _globals['_PROBLEM']._serialized_end=580
+  _globals['_PROBLEM_METADATAENTRY']._serialized_start=510
+  _globals['_PROBLEM_METADATAENTRY']._serialized_end=557
 # @@protoc_insertion_point(module_scope)

@@ -8,7 +8,7 @@ from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class MessagePage(_message.Message):
-    __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "summaries", "next_seq_id")
+    __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "summaries", "next_seq_id", "older_seq_id")
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -16,6 +16,7 @@ class MessagePage(_message.Message):
     PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
     SUMMARIES_FIELD_NUMBER: _ClassVar[int]
     NEXT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    OLDER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     messages: _containers.RepeatedCompositeFieldContainer[_timeline_pb2.Message]
     first_seq_id: int
     last_seq_id: int
@@ -23,7 +24,8 @@ class MessagePage(_message.Message):
     previous_digest: bytes
     summaries: _containers.RepeatedCompositeFieldContainer[_timeline_pb2.MessageSummary]
     next_seq_id: int
-    def __init__(self, messages: _Optional[_Iterable[_Union[_timeline_pb2.Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., summaries: _Optional[_Iterable[_Union[_timeline_pb2.MessageSummary, _Mapping]]] = ..., next_seq_id: _Optional[int] = ...) -> None: ...
+    older_seq_id: int
+    def __init__(self, messages: _Optional[_Iterable[_Union[_timeline_pb2.Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., summaries: _Optional[_Iterable[_Union[_timeline_pb2.MessageSummary, _Mapping]]] = ..., next_seq_id: _Optional[int] = ..., older_seq_id: _Optional[int] = ...) -> None: ...
 
 class TimelineMark(_message.Message):
     __slots__ = ("timeline", "seq_id")

@@ -244,14 +244,22 @@ class AppendResponse(_message.Message):
     def __init__(self, seq_id: _Optional[int] = ..., server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., duplicate: _Optional[bool] = ..., position: _Optional[bytes] = ..., inboxes: _Optional[int] = ..., recipients_version: _Optional[int] = ..., participants_version: _Optional[int] = ...) -> None: ...
 
 class ReadRequest(_message.Message):
-    __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "to_seq_id", "to_time", "limit", "messages_only", "sender", "max_bytes", "direction", "consistency", "reader", "ack", "without_content", "tags", "without_reactions", "without_replies", "with_summaries", "with_previous_digests", "without_expired")
+    __slots__ = ("timeline", "from_seq_id", "before_seq_id", "newest", "from_time", "from_message_id", "around_message_id", "to_seq_id", "to_time", "to_message_id", "from_client_time", "to_client_time", "exclude_from", "exclude_to", "without_redacted", "limit", "messages_only", "sender", "max_bytes", "direction", "consistency", "reader", "ack", "without_content", "tags", "without_reactions", "without_replies", "with_summaries", "with_previous_digests", "without_expired")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     FROM_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     BEFORE_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     NEWEST_FIELD_NUMBER: _ClassVar[int]
     FROM_TIME_FIELD_NUMBER: _ClassVar[int]
+    FROM_MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    AROUND_MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     TO_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     TO_TIME_FIELD_NUMBER: _ClassVar[int]
+    TO_MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    FROM_CLIENT_TIME_FIELD_NUMBER: _ClassVar[int]
+    TO_CLIENT_TIME_FIELD_NUMBER: _ClassVar[int]
+    EXCLUDE_FROM_FIELD_NUMBER: _ClassVar[int]
+    EXCLUDE_TO_FIELD_NUMBER: _ClassVar[int]
+    WITHOUT_REDACTED_FIELD_NUMBER: _ClassVar[int]
     LIMIT_FIELD_NUMBER: _ClassVar[int]
     MESSAGES_ONLY_FIELD_NUMBER: _ClassVar[int]
     SENDER_FIELD_NUMBER: _ClassVar[int]
@@ -272,8 +280,16 @@ class ReadRequest(_message.Message):
     before_seq_id: int
     newest: bool
     from_time: _timestamp_pb2.Timestamp
+    from_message_id: str
+    around_message_id: str
     to_seq_id: int
     to_time: _timestamp_pb2.Timestamp
+    to_message_id: str
+    from_client_time: _timestamp_pb2.Timestamp
+    to_client_time: _timestamp_pb2.Timestamp
+    exclude_from: bool
+    exclude_to: bool
+    without_redacted: bool
     limit: int
     messages_only: bool
     sender: str
@@ -289,7 +305,7 @@ class ReadRequest(_message.Message):
     with_summaries: bool
     with_previous_digests: bool
     without_expired: bool
-    def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., to_seq_id: _Optional[int] = ..., to_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., limit: _Optional[int] = ..., messages_only: _Optional[bool] = ..., sender: _Optional[str] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ..., tags: _Optional[_Iterable[str]] = ..., without_reactions: _Optional[bool] = ..., without_replies: _Optional[bool] = ..., with_summaries: _Optional[bool] = ..., with_previous_digests: _Optional[bool] = ..., without_expired: _Optional[bool] = ...) -> None: ...
+    def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., from_message_id: _Optional[str] = ..., around_message_id: _Optional[str] = ..., to_seq_id: _Optional[int] = ..., to_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., to_message_id: _Optional[str] = ..., from_client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., to_client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., exclude_from: _Optional[bool] = ..., exclude_to: _Optional[bool] = ..., without_redacted: _Optional[bool] = ..., limit: _Optional[int] = ..., messages_only: _Optional[bool] = ..., sender: _Optional[str] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ..., tags: _Optional[_Iterable[str]] = ..., without_reactions: _Optional[bool] = ..., without_replies: _Optional[bool] = ..., with_summaries: _Optional[bool] = ..., with_previous_digests: _Optional[bool] = ..., without_expired: _Optional[bool] = ...) -> None: ...
 
 class Consistency(_message.Message):
     __slots__ = ("linearizable", "session", "local")
@@ -323,7 +339,7 @@ class ReadAck(_message.Message):
     def __init__(self, delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
 
 class ReadResponse(_message.Message):
-    __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "timeline", "position", "applied_index", "staleness_millis", "floor_seq_id", "summaries", "next_seq_id", "previous_digests")
+    __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "timeline", "position", "applied_index", "staleness_millis", "floor_seq_id", "summaries", "next_seq_id", "previous_digests", "older_seq_id")
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
     FIRST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     LAST_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -337,6 +353,7 @@ class ReadResponse(_message.Message):
     SUMMARIES_FIELD_NUMBER: _ClassVar[int]
     NEXT_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     PREVIOUS_DIGESTS_FIELD_NUMBER: _ClassVar[int]
+    OLDER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
     messages: _containers.RepeatedCompositeFieldContainer[Message]
     first_seq_id: int
     last_seq_id: int
@@ -350,7 +367,8 @@ class ReadResponse(_message.Message):
     summaries: _containers.RepeatedCompositeFieldContainer[MessageSummary]
     next_seq_id: int
     previous_digests: _containers.RepeatedScalarFieldContainer[bytes]
-    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., summaries: _Optional[_Iterable[_Union[MessageSummary, _Mapping]]] = ..., next_seq_id: _Optional[int] = ..., previous_digests: _Optional[_Iterable[bytes]] = ...) -> None: ...
+    older_seq_id: int
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., summaries: _Optional[_Iterable[_Union[MessageSummary, _Mapping]]] = ..., next_seq_id: _Optional[int] = ..., previous_digests: _Optional[_Iterable[bytes]] = ..., older_seq_id: _Optional[int] = ...) -> None: ...
 
 class TailRequest(_message.Message):
     __slots__ = ("subscribe", "unsubscribe", "credit")
@@ -601,7 +619,7 @@ class Cursor(_message.Message):
     def __init__(self, timeline: _Optional[str] = ..., reader: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., updated_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., unread: _Optional[int] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., first_seq_id: _Optional[int] = ..., preview: _Optional[_Union[Preview, _Mapping]] = ..., unread_mentions: _Optional[int] = ..., next_mention_seq_id: _Optional[int] = ..., from_seq_id: _Optional[int] = ...) -> None: ...
 
 class Timeline(_message.Message):
-    __slots__ = ("timeline", "first_seq_id", "last_seq_id", "count", "bytes", "created_at", "last_server_time", "digest", "trimmed_digest", "attributes", "participant_count")
+    __slots__ = ("timeline", "first_seq_id", "last_seq_id", "count", "bytes", "created_at", "last_server_time", "digest", "trimmed_digest", "attributes", "participant_count", "active_at")
     class AttributesEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -620,6 +638,7 @@ class Timeline(_message.Message):
     TRIMMED_DIGEST_FIELD_NUMBER: _ClassVar[int]
     ATTRIBUTES_FIELD_NUMBER: _ClassVar[int]
     PARTICIPANT_COUNT_FIELD_NUMBER: _ClassVar[int]
+    ACTIVE_AT_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     first_seq_id: int
     last_seq_id: int
@@ -631,7 +650,8 @@ class Timeline(_message.Message):
     trimmed_digest: bytes
     attributes: _containers.ScalarMap[str, str]
     participant_count: int
-    def __init__(self, timeline: _Optional[str] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., count: _Optional[int] = ..., bytes: _Optional[int] = ..., created_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., trimmed_digest: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., participant_count: _Optional[int] = ...) -> None: ...
+    active_at: _timestamp_pb2.Timestamp
+    def __init__(self, timeline: _Optional[str] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., count: _Optional[int] = ..., bytes: _Optional[int] = ..., created_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., last_server_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., digest: _Optional[bytes] = ..., trimmed_digest: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., participant_count: _Optional[int] = ..., active_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ...) -> None: ...
 
 class Gap(_message.Message):
     __slots__ = ("after_seq_id", "digest")
@@ -1595,9 +1615,10 @@ class Replica(_message.Message):
     def __init__(self, node_id: _Optional[str] = ..., client_address: _Optional[str] = ..., reachable: _Optional[bool] = ..., applied_index: _Optional[int] = ..., has_message: _Optional[bool] = ...) -> None: ...
 
 class ReviseRequest(_message.Message):
-    __slots__ = ("timeline", "seq_id", "expected_revision", "message_id", "sender", "content", "redact")
+    __slots__ = ("timeline", "seq_id", "target_message_id", "expected_revision", "message_id", "sender", "content", "redact")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    TARGET_MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_REVISION_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     SENDER_FIELD_NUMBER: _ClassVar[int]
@@ -1605,12 +1626,13 @@ class ReviseRequest(_message.Message):
     REDACT_FIELD_NUMBER: _ClassVar[int]
     timeline: str
     seq_id: int
+    target_message_id: str
     expected_revision: int
     message_id: str
     sender: str
     content: RevisedContent
     redact: bool
-    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., expected_revision: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., content: _Optional[_Union[RevisedContent, _Mapping]] = ..., redact: _Optional[bool] = ...) -> None: ...
+    def __init__(self, timeline: _Optional[str] = ..., seq_id: _Optional[int] = ..., target_message_id: _Optional[str] = ..., expected_revision: _Optional[int] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., content: _Optional[_Union[RevisedContent, _Mapping]] = ..., redact: _Optional[bool] = ...) -> None: ...
 
 class RevisedContent(_message.Message):
     __slots__ = ("type", "payload", "attributes", "remove_attributes", "replace")
