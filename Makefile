@@ -27,7 +27,6 @@ BINDIR ?= $(or $(shell go env GOBIN),$(shell go env GOPATH | cut -d : -f 1)/bin)
 PLATFORMS ?=
 VULNDB ?= https://vuln.go.dev
 CHAT ?= $(CURDIR)/testdata/irc-sample.jsonl.gz
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all build install demo run test test-deep test-race test-e2e check fix-format fix-generated \
@@ -52,7 +51,7 @@ help-all:
 ##@ Every day
 
 build: ## build bin/tidemark
-	go run ./internal/recipe/build -version $(VERSION) -o $(BIN)
+	go run ./internal/recipe/build -o $(BIN)
 
 install: build ## build the binary as it is shipped, and copy it to BINDIR (default: where go install puts programs)
 	mkdir -p "$(BINDIR:~/%=$(HOME)/%)"
@@ -196,7 +195,7 @@ $(KUBERNETES)/bin/helm:
 		kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 etcd=3.4.16
 
 test-install: ## install the binary and use the SDK from a local git host, outside the checkout; check a package's documents
-	go test -C deploy -vet=off -count=1 -timeout 30m -run 'TestInstall|TestPackageHasItsDocuments' ./cmd/release ./cmd/dist
+	go test -C deploy -vet=off -count=1 -timeout 30m -run 'TestInstall|TestPackageHas' ./cmd/release ./cmd/dist
 
 # The first line has what CI leaves out, and the tiers that it runs only after a change to their own inputs.
 test-long: build ## before a release: the race detector, all slow tiers, planted bugs, many seeds, fuzzing, packages, soak; takes hours
@@ -263,10 +262,10 @@ restore-drill: build ## back up DRILL (2048) MiB under load, wipe all nodes, res
 
 ##@ Releases
 
-release: verify-vulnerabilities ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark TAG=v0.7.0
+release: verify-vulnerabilities ## tag a commit on which go get and go install work: make release MODULE=host/owner/tidemark
 	go run -C deploy ./cmd/release -module '$(MODULE)' -tag '$(TAG)'
 
-dist: ## build binaries, packages, images and their checksums into build/dist; PLATFORMS=linux/amd64
+dist: ## build binaries, archives, packages, images and their checksums into build/dist; PLATFORMS=linux/amd64
 	rm -rf build/dist
 	go run -C deploy ./cmd/dist $(if $(PLATFORMS),-platforms $(PLATFORMS))
 

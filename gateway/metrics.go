@@ -35,20 +35,21 @@ type metrics struct {
 	rateLimited, signalsLimited            prometheus.Counter
 }
 
+func metricOpts(name, help string) prometheus.Opts {
+	return prometheus.Opts{Name: "tidemark_gateway_" + name, Help: help}
+}
+
 func newMetrics(g *Gateway) (*metrics, error) {
 	var all []prometheus.Collector
-	opts := func(name, help string) prometheus.Opts {
-		return prometheus.Opts{Name: "tidemark_gateway_" + name, Help: help}
-	}
 	labelled := func(name, help string, labels ...string) *prometheus.CounterVec {
-		c := prometheus.NewCounterVec(prometheus.CounterOpts(opts(name+"_total", help)), labels)
+		c := prometheus.NewCounterVec(prometheus.CounterOpts(metricOpts(name+"_total", help)), labels)
 		all = append(all, c)
 		return c
 	}
 	counter := func(name, help string) prometheus.Counter { return labelled(name, help).WithLabelValues() }
 	m := &metrics{
-		attached: prometheus.NewGauge(prometheus.GaugeOpts(opts("attached", "1 while attached to the leader."))),
-		sessions: prometheus.NewGaugeVec(prometheus.GaugeOpts(opts("sessions", "Open sessions, by transport.")),
+		attached: prometheus.NewGauge(prometheus.GaugeOpts(metricOpts("attached", "1 while attached to the leader."))),
+		sessions: prometheus.NewGaugeVec(prometheus.GaugeOpts(metricOpts("sessions", "Open sessions, by transport.")),
 			[]string{"transport"}),
 		refused:  labelled("refused", "Connections and sessions that were refused, by limit.", "limit"),
 		goodbyes: labelled("closed", "Sessions that were closed, by reason.", "reason"),
@@ -73,9 +74,22 @@ func newMetrics(g *Gateway) (*metrics, error) {
 	for _, limit := range []string{refusedConnections, refusedAddress, refusedBacklog, refusedRate, refusedDraining} {
 		m.refused.WithLabelValues(limit) // Prometheus sees no increase in the first sample of a series
 	}
+	all = append(all, g.gauges()...)
+	if g.options.Registerer == nil {
+		return m, nil
+	}
+	var errs []error
+	for _, c := range append(all, m.attached, m.sessions, m.delivery.messages, m.delivery.seconds, m.checkSeconds) {
+		errs = append(errs, g.options.Registerer.Register(c))
+	}
+	return m, errors.Join(errs...)
+}
+
+// gauges read the state of the gateway at each scrape.
+func (g *Gateway) gauges() (all []prometheus.Collector) {
 	gauge := func(name, help string, value func() int) {
-		all = append(all,
-			prometheus.NewGaugeFunc(prometheus.GaugeOpts(opts(name, help)), func() float64 { return float64(value()) }))
+		opts := prometheus.GaugeOpts(metricOpts(name, help))
+		all = append(all, prometheus.NewGaugeFunc(opts, func() float64 { return float64(value()) }))
 	}
 	gauge("connections", "Open connections of devices.", func() int { return int(g.connections.Used()) })
 	gauge("call_limit", "Calls that may be in flight to the nodes. It falls when they cannot keep up.", func() int {
@@ -98,14 +112,7 @@ func newMetrics(g *Gateway) (*metrics, error) {
 		_, slow := g.countSessions()
 		return slow
 	})
-	if g.options.Registerer == nil {
-		return m, nil
-	}
-	var errs []error
-	for _, c := range append(all, m.attached, m.sessions, m.delivery.messages, m.delivery.seconds, m.checkSeconds) {
-		errs = append(errs, g.options.Registerer.Register(c))
-	}
-	return m, errors.Join(errs...)
+	return all
 }
 
 // written counts frames. The version may be nil if they have no messages.

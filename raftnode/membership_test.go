@@ -299,10 +299,14 @@ func testNodeThatWasAwayLearnsOfNewMembers(t *testing.T) {
 
 // A member that left and returned properly does not end because a peer has not heard of it yet.
 func TestRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
-	bubble.Run(t, testRejoinedNodeOutlivesAPeerThatMissedIt)
+	for name, applies := range map[string]bool{"as a voter": true, "before it has applied anything": false} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Run(t, func(t *testing.T) { testRejoinedNodeOutlivesAPeerThatMissedIt(t, applies) })
+		})
+	}
 }
 
-func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
+func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T, applies bool) {
 	c := newCluster(t, logstore.WAL, 4, nil)
 	c.fill("a", 10)
 	c.agree()
@@ -320,11 +324,22 @@ func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
 	}
 	gone.machine = newFakeMachine()
 	again := c.join(gone.id)
+	var store gate
+	defer store.open()
+	if !applies {
+		store.close()
+		again.machine.mu.Lock()
+		again.machine.beforeApply = store.pass
+		again.machine.mu.Unlock()
+	}
 	if err := c.leader().AddMember(testContext(t), again.id, again.address); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it is promoted", func() bool { return c.leader().PromoteMember(testContext(t), again.id) == nil })
-	c.agree()
+	eventually(t, "it has the log", func() bool { return again.raft.LastIndex() >= c.leader().raft.LastIndex() })
+	if applies {
+		eventually(t, "it is promoted", func() bool { return c.leader().PromoteMember(testContext(t), again.id) == nil })
+		c.agree()
+	}
 	// The peer that was away refuses it until it has the removal.
 	var disk gate
 	c.tune = func(cfg *Config) { cfg.wrapLog = func(l raft.LogStore) raft.LogStore { return pausedLog{l, &disk} } }
@@ -349,6 +364,7 @@ func testRejoinedNodeOutlivesAPeerThatMissedIt(t *testing.T) {
 		c.network.unblock(away.id, id)
 	}
 	disk.open()
+	store.open()
 	c.agree()
 	eventually(t, "they talk", func() bool {
 		_, err := again.peers.askInfo(testContext(t), away.id, away.address)

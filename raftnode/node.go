@@ -274,7 +274,7 @@ func (n *Node) listen() error {
 		return err
 	}
 	refusals := &refusalHandler{
-		environment: n.environment, members: n.members, age: n.age, standbys: n.standbys, fence: n.fence,
+		environment: n.environment, logs: n.logs, members: n.members, age: n.age, standbys: n.standbys, fence: n.fence,
 	}
 	if n.cfg.BeforeListen != nil {
 		n.cfg.BeforeListen()

@@ -47,8 +47,8 @@ func (s peerService) Canvass(_ context.Context, candidate peer.Candidate) (bool,
 }
 
 // Resign implements peer.Service.
-func (s peerService) Resign(_ context.Context, leader string, term uint64) error {
-	s.node.elections.Resigned(leader, term)
+func (s peerService) Resign(_ context.Context, _ string, term uint64) error {
+	s.node.elections.Resigned(term)
 	return nil
 }
 

@@ -14,6 +14,7 @@ import (
 // own data directory for good, or if a standby has replaced its cluster.
 type refusalHandler struct {
 	*environment
+	logs     Logs
 	members  *memberView
 	age      *datadir.Age
 	standbys *standby.Roster
@@ -61,7 +62,7 @@ func (h *refusalHandler) refused(r peer.Refusal) {
 		if _, due := h.replacedWarnings.Due(r.Inbound); due {
 			h.logger.Warn("a node that dialed this one refused it", "error", err)
 		}
-	case h.machine.Applied().Index > 0:
+	case h.logs.LastIndex() > 1 || h.machine.Applied().Index > 0: // a node that forms a cluster writes entry 1 itself
 		// A leader has sent entries to this very directory, so the cluster knows it. The peer has
 		// missed that this node left and came back, and will learn it from the other members.
 		if _, due := h.replacedWarnings.Due(r.Inbound); due {

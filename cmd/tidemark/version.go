@@ -1,25 +1,48 @@
 package main
 
-import "runtime/debug"
+import (
+	"cmp"
+	_ "embed"
+	"runtime/debug"
+	"strings"
+)
 
-// unknownVersion is the version of a binary that neither the linker nor the go command has given one.
-const unknownVersion = "unknown"
+// versionFile has the version of the product. `make dist` and `make release` read the same file, and a test in
+// internal/repo/lint holds the SDKs, the chart and the manual to it.
+//
+//go:embed VERSION
+var versionFile string
 
-// version is set by the linker.
-var version = unknownVersion
+// commit is set by the linker in the builds of package recipe.
+var commit string
 
-// ownVersion returns the linker's version, or else that of the module, which `go install` and `go tool` record.
+// ownVersion returns the version of the product. If the build knows its commit, that follows as build metadata, as in
+// 1.2.3+1a2b3c4, so that operators can tell two builds of one version apart.
 func ownVersion() string {
-	info, ok := debug.ReadBuildInfo()
-	if version != unknownVersion || !ok {
+	version := strings.TrimSpace(versionFile)
+	built := commit
+	if info, ok := debug.ReadBuildInfo(); ok {
+		built = cmp.Or(built, recordedCommit(info.Settings))
+	}
+	if built == "" {
 		return version
 	}
-	module := &info.Main
-	if module.Replace != nil {
-		module = module.Replace
+	return version + "+" + built
+}
+
+// recordedCommit returns the commit that `go build` records in a clone, in the form of package recipe.
+func recordedCommit(settings []debug.BuildSetting) string {
+	var hash, dirty string
+	for _, s := range settings {
+		switch {
+		case s.Key == "vcs.revision":
+			hash = s.Value[:min(7, len(s.Value))]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			dirty = "-dirty"
+		}
 	}
-	if module.Version == "" || module.Version == "(devel)" {
-		return unknownVersion
+	if hash == "" {
+		return ""
 	}
-	return module.Version
+	return hash + dirty
 }

@@ -19,8 +19,8 @@ type Binary struct {
 	Path string
 	// Source is a directory of the module; empty for the working directory.
 	Source string
-	// Version is what `tidemark version` prints; empty for what git says of the source.
-	Version string
+	// Commit is what `tidemark version` prints after the version; empty for what git says of the source.
+	Commit string
 	// OS and Arch are as GOOS and GOARCH; empty for this machine's.
 	OS, Arch string
 	// Tags are build tags, separated by commas.
@@ -34,8 +34,8 @@ func (b Binary) Build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if b.Version == "" {
-		b.Version = b.describe(ctx)
+	if b.Commit == "" {
+		b.Commit = b.describe(ctx)
 	}
 	// A tagged release has another module path, so the main package is named by its directory.
 	find := exec.CommandContext(ctx, "go", "env", "GOMOD")
@@ -44,10 +44,12 @@ func (b Binary) Build(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("find the module of tidemark: %w", err)
 	}
+	// The benchmarks also build commits without a file VERSION, which print main.version.
+	link := "-ldflags=-s -w -X main.commit=" + b.Commit + " -X main.version=" + b.Commit
 	// Debug information costs the compiler a tenth of its time, and the linker half. Stack traces and profiles keep
 	// their names without it.
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-tags", b.Tags,
-		"-gcflags=all=-dwarf=false", "-ldflags=-s -w -X main.version="+b.Version, "-o", path, "./cmd/tidemark")
+		"-gcflags=all=-dwarf=false", link, "-o", path, "./cmd/tidemark")
 	build.Dir = filepath.Dir(strings.TrimSpace(string(module)))
 	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-mod=readonly", "GOAMD64=v1", "GOARM64=v8.0",
 		"GOOS="+cmp.Or(b.OS, runtime.GOOS), "GOARCH="+cmp.Or(b.Arch, runtime.GOARCH))
@@ -58,11 +60,11 @@ func (b Binary) Build(ctx context.Context) error {
 }
 
 func (b Binary) describe(ctx context.Context) string {
-	git := exec.CommandContext(ctx, "git", "describe", "--tags", "--always", "--dirty")
+	git := exec.CommandContext(ctx, "git", "describe", "--exclude=*", "--always", "--abbrev=7", "--dirty")
 	git.Dir = b.Source
-	version, err := git.Output()
+	commit, err := git.Output()
 	if err != nil {
-		return "unknown" // as of an archive without history
+		return "" // as of an archive without history
 	}
-	return strings.TrimSpace(string(version))
+	return strings.TrimSpace(string(commit))
 }

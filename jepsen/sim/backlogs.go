@@ -138,7 +138,6 @@ func (n *nemesis) slowDown(node *Node) (heal func()) {
 // crash ends a node's process, also one that does not answer clients yet.
 func (n *nemesis) crash(node *Node) {
 	if p := node.opened.Load(); p != nil {
-		p.crashed.Store(true)
 		p.die(n.rng.IntN(2) == 0)
 	}
 }

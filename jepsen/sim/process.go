@@ -53,8 +53,8 @@ type process struct {
 	err   error
 	// outOfSpace says that it has written to a disk without a free byte.
 	outOfSpace atomic.Bool
-	// stopping says that it shuts down in good order, and crashed that a nemesis has ended it, perhaps amid its start.
-	stopping, crashed, lostPower atomic.Bool
+	// stopping says that it shuts down in good order.
+	stopping, lostPower atomic.Bool
 	// last is what was opened last. It belongs to Run until that has ended.
 	last *instance
 	// current is nil until the process answers clients.
@@ -120,8 +120,9 @@ func (n *Node) launch() (*process, error) {
 	if p.current.Load() != nil {
 		return p, nil
 	}
+	died := p.isDead() // by a nemesis, or by itself for a reason that Cluster.ended has judged
 	p.die(false)
-	if p.outOfSpace.Load() || p.crashed.Load() { // it is started again
+	if died || p.outOfSpace.Load() { // it is started again
 		return p, nil
 	}
 	return p, p.err

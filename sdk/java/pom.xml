@@ -5,7 +5,7 @@
 
   <groupId>tidemark</groupId>
   <artifactId>tidemark-client</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>Tidemark client</name>
   <description>The Java SDK of Tidemark, a replicated database for timelines.</description>
   <licenses>

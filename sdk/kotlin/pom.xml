@@ -5,7 +5,7 @@
 
   <groupId>tidemark</groupId>
   <artifactId>tidemark-device</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>Tidemark device</name>
   <description>The device layer of Tidemark for Android and the JVM.</description>
   <licenses>

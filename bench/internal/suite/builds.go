@@ -21,7 +21,7 @@ const (
 // Build is a tidemark binary that takes turns.
 type Build struct {
 	Name string `json:"name"`
-	// Version is what the binary says of itself. SHA256 tells two builds of one commit apart.
+	// Version is the commit that the binary names, or else its version. SHA256 tells two builds of one commit apart.
 	Version string `json:"version"`
 	SHA256  string `json:"sha256"`
 	Path    string `json:"-"`
@@ -52,6 +52,9 @@ func FindBuild(ctx context.Context, name, source, repository, dir string) (b Bui
 	version, ok := strings.CutPrefix(strings.TrimSpace(string(out)), "tidemark ")
 	if !ok {
 		return b, fmt.Errorf("%s is no tidemark: its --version says %.80q", path, out)
+	}
+	if _, commit, found := strings.Cut(version, "+"); found {
+		version = commit
 	}
 	content, err := os.ReadFile(path)
 	return Build{Name: name, Version: version, SHA256: fmt.Sprintf("%x", sha256.Sum256(content)), Path: path}, err
@@ -94,7 +97,7 @@ func buildTree(ctx context.Context, repository, dir string) (path string, err er
 		return "", err
 	}
 	path = filepath.Join(dir, "tidemark")
-	return path, recipe.Binary{Path: path, Source: repository, Version: version}.Build(ctx)
+	return path, recipe.Binary{Path: path, Source: repository, Commit: version}.Build(ctx)
 }
 
 func buildCommit(ctx context.Context, name, repository, dir string) (path string, err error) {
@@ -115,5 +118,5 @@ func buildCommit(ctx context.Context, name, repository, dir string) (path string
 		return "", err
 	}
 	path = filepath.Join(dir, "tidemark-"+commit)
-	return path, recipe.Binary{Path: path, Source: source, Version: commit}.Build(ctx)
+	return path, recipe.Binary{Path: path, Source: source, Commit: commit}.Build(ctx)
 }

@@ -91,7 +91,7 @@ func TestTwoBuildsAreIdentical(t *testing.T) {
 	defer syscall.Umask(syscall.Umask(0o077))
 	second := written(t, open(t, checkOut(t, head)), checksumsName)
 	a, b := must(os.ReadFile(first)), must(os.ReadFile(second))
-	if t.Logf("\n%s", a); !bytes.Equal(a, b) || bytes.Count(a, []byte("\n")) != 6 {
+	if t.Logf("\n%s", a); !bytes.Equal(a, b) || bytes.Count(a, []byte("\n")) != 7 {
 		t.Errorf("the second build has\n%s", b)
 	}
 	check := exec.Command("sha256sum", "--check", checksumsName)
@@ -240,7 +240,8 @@ func (j jail) install(deb string) {
 
 // No systemd runs in a chroot, so the test starts the unit's command as the unit's user.
 func TestDebIsInstalledUpgradedAndRemoved(t *testing.T) {
-	r, older := open(t, repository), open(t, checkOut(t, olderCommit))
+	r, older := open(t, repository), open(t, repository)
+	older.source, older.version = checkOut(t, olderCommit), "0.1.0"
 	binary := filepath.Join(t.TempDir(), "tidemark")
 	// That commit had neither a recipe for the binary nor packages.
 	must(older.run([]string{"CGO_ENABLED=0"}, "go", "build", "-trimpath", "-gcflags=all=-dwarf=false",

@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -54,34 +55,18 @@ func (r *release) writeRoot(dir string, p platform) error {
 }
 
 func (r *release) fillRoot(dir, binary string) error {
-	program, err := os.ReadFile(binary)
+	contents, err := r.installed(binary)
 	if err != nil {
 		return err
 	}
-	licence, err := os.ReadFile(filepath.Join(r.source, "LICENSE"))
-	if err != nil {
-		return err
-	}
-	notices, err := r.notices(binary)
-	if err != nil {
-		return err
-	}
-	for name, content := range map[string][]byte{
-		documentDir + "/copyright":          licence,
-		documentDir + "/" + noticesName:     notices,
-		imageBinary:                         program,
-		"etc/ssl/certs/ca-certificates.crt": authorities(),
-		"etc/passwd":                        fmt.Appendf(nil, "tidemark:x:%d:%[1]d::/%s:\n", imageUser, imageVolume),
-		"etc/group":                         fmt.Appendf(nil, "tidemark:x:%d:\n", imageUser),
-	} {
-		path := filepath.Join(dir, name)
-		err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, modeOf(name, false)))
-	}
-	return errors.Join(err, os.MkdirAll(filepath.Join(dir, imageVolume), 0o755))
+	contents["etc/ssl/certs/ca-certificates.crt"] = authorities()
+	contents["etc/passwd"] = fmt.Appendf(nil, "tidemark:x:%d:%[1]d::/%s:\n", imageUser, imageVolume)
+	contents["etc/group"] = fmt.Appendf(nil, "tidemark:x:%d:\n", imageUser)
+	return errors.Join(writeFiles(dir, contents), os.MkdirAll(filepath.Join(dir, imageVolume), 0o755))
 }
 
 func modeOf(name string, isDir bool) fs.FileMode {
-	if isDir || name == imageBinary {
+	if isDir || strings.HasSuffix(name, "/bin/tidemark") {
 		return 0o755
 	}
 	return 0o644

@@ -1,4 +1,4 @@
-// Command dist builds what is shipped: binaries, deb and rpm packages, container images, bills of materials,
+// Command dist builds what is shipped: binaries, tarballs, deb and rpm packages, container images, bills of materials,
 // licence notices, and their checksums. The same commit and the same version of Go give the same bytes, on any
 // machine.
 package main
@@ -59,6 +59,9 @@ func (r *release) writePlatform(out string, p platform) error {
 		return err
 	}
 	if err := r.writeNotices(binary+"."+noticesName, binary); err != nil {
+		return err
+	}
+	if err := r.writeTarball(binary); err != nil {
 		return err
 	}
 	if err := r.writeSBOM(binary+".spdx.json", binary); err != nil || p.os() != "linux" {

@@ -46,7 +46,8 @@ func (r *release) writePackage(dir, format, binary string, p platform) (string, 
 		return "", err
 	}
 	info := nfpm.WithDefaults(&nfpm.Info{
-		Name: "tidemark", Version: r.version, VersionSchema: "none", Release: "1", Platform: p.os(), Arch: p.arch(),
+		Name: "tidemark", Version: r.version, VersionSchema: "none", Release: r.revision(),
+		Platform: p.os(), Arch: p.arch(),
 		Description: "A replicated timeline database for instant messaging", Section: "database",
 		Maintainer: "The Tidemark authors", License: "Apache-2.0", MTime: r.time,
 		Overridables: nfpm.Overridables{
@@ -79,7 +80,6 @@ func (r *release) packageContents(binary string, d distribution) (contents files
 	}
 	file := func(source, destination string) { add(files.TypeFile, source, destination, "root", "root", 0o644) }
 
-	add(files.TypeFile, binary, "/usr/bin/tidemark", "root", "root", 0o755)
 	// The node's private key goes into its directory of settings.
 	add(files.TypeDir, "", "/etc/tidemark", "root", "tidemark", 0o750)
 	add(files.TypeConfigNoReplace, r.packaged("tidemark.yaml"), "/etc/tidemark/tidemark.yaml", "root", "root", 0o644)
@@ -95,13 +95,18 @@ func (r *release) packageContents(binary string, d distribution) (contents files
 		add(files.TypeConfigNoReplace, r.packaged(server.settings), dir+"/"+server.settings, "root", "root", 0o644)
 		file(r.packaged(server.unit), "/usr/lib/systemd/system/"+server.unit)
 	}
-	documents, err := r.documents(binary)
+	installed, err := r.installed(binary)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(documents)) {
-		file(documents[name], "/"+documentDir+"/"+name)
+	root := filepath.Join(r.scratch, "package")
+	if err := writeFiles(root, installed); err != nil {
+		return nil, err
 	}
+	for _, name := range slices.Sorted(maps.Keys(installed)) {
+		add(files.TypeFile, filepath.Join(root, name), "/"+name, "root", "root", modeOf(name, false))
+	}
+	add(files.TypeSymlink, "../../tidemark", "/"+documentDir+"/manual", "root", "root", 0o777)
 
 	manuals, err := r.manuals()
 	if err != nil {
@@ -117,28 +122,8 @@ func (r *release) packageContents(binary string, d distribution) (contents files
 	return contents, err
 }
 
-// documentDir is where packages keep their documents, and images their licences.
+// documentDir is where the licences are.
 const documentDir = "usr/share/doc/tidemark"
-
-// documents returns the paths of the licences and of the manual, by their names in documentDir. The help and the
-// runbooks name pages of the manual, and those link to each other.
-func (r *release) documents(binary string) (map[string]string, error) {
-	paths := map[string]string{
-		"copyright": filepath.Join(r.source, "LICENSE"),
-		noticesName: filepath.Join(r.scratch, noticesName),
-	}
-	manual := filepath.Join(r.source, "docs")
-	err := fs.WalkDir(os.DirFS(manual), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() && filepath.Ext(name) != ".go" {
-			paths[name] = filepath.Join(manual, name)
-		}
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return paths, r.writeNotices(paths[noticesName], binary)
-}
 
 // manuals returns a directory with the completions and the compressed man pages. It writes them once.
 func (r *release) manuals() (dir string, err error) {
@@ -155,19 +140,15 @@ func (r *release) manuals() (dir string, err error) {
 	}
 	pages, err := filepath.Glob(filepath.Join(dir, "*.1"))
 	for _, page := range pages {
-		err = errors.Join(err, compress(page))
+		content, unread := os.ReadFile(page)
+		err = errors.Join(err, unread, writeCompressed(page+".gz", content))
 	}
 	return dir, err
 }
 
-// compress writes a file's content to the one with ".gz" after its name.
-func compress(path string) error {
-	content, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
+func writeCompressed(path string, content []byte) error {
 	var compressed bytes.Buffer
 	w := gzip.NewWriter(&compressed)
-	_, err = w.Write(content)
-	return errors.Join(err, w.Close(), os.WriteFile(path+".gz", compressed.Bytes(), 0o644))
+	_, err := w.Write(content)
+	return errors.Join(err, w.Close(), os.WriteFile(path, compressed.Bytes(), 0o644))
 }

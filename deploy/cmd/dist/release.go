@@ -20,8 +20,10 @@ func (p platform) arch() string { _, arch, _ := strings.Cut(string(p), "/"); ret
 // release is one commit that is being built.
 type release struct {
 	source string
-	// version is valid, and sorts by age, for deb, rpm and the tags of images alike.
+	// version is that of the product, such as 1.2.3.
 	version string
+	// commit is the short hash, with "-dirty" after it if files have changed since.
+	commit string
 	// time is that of the commit. All files get it.
 	time time.Time
 	// scratch is a directory for what is not shipped as it is.
@@ -44,29 +46,25 @@ func openRelease(source string) (r *release, err error) {
 		return nil, fmt.Errorf("the time of the commit: %w", err)
 	}
 	r.time = time.Unix(unix, 0).UTC()
-	if r.version, err = r.versionOf(hash); err != nil {
+	changes, err := r.run(nil, "git", "status", "--porcelain")
+	if err != nil {
 		return nil, err
 	}
+	if r.commit = hash[:7]; changes != "" {
+		r.commit += "-dirty"
+	}
+	version, err := os.ReadFile(filepath.Join(r.source, "cmd", "tidemark", "VERSION"))
+	if err != nil {
+		return nil, err
+	}
+	r.version = strings.TrimSpace(string(version))
 	r.scratch, err = os.MkdirTemp("", "tidemark-dist-")
 	return r, err
 }
 
-// versionOf returns 1.2.3 for the commit with the tag v1.2.3, and 1.2.3.TIME.gHASH for later ones.
-func (r *release) versionOf(hash string) (string, error) {
-	describe := []string{"describe", "--tags", "--abbrev=0", "--match=v[0-9]*", "--exclude=*-*"}
-	tag, untagged := r.run(nil, "git", describe...)
-	if untagged != nil {
-		tag = "v0.0.0"
-	}
-	version := tag[1:]
-	if _, later := r.run(nil, "git", append(describe, "--exact-match")...); later != nil {
-		version += r.time.Format(".20060102150405.g") + hash[:7]
-	}
-	changes, err := r.run(nil, "git", "status", "--porcelain")
-	if changes != "" {
-		version += ".dirty"
-	}
-	return version, err
+// revision sorts the packages of one version by age, so that apt and dnf take a later build for an upgrade.
+func (r *release) revision() string {
+	return r.time.Format("20060102150405.g") + strings.ReplaceAll(r.commit, "-", ".")
 }
 
 func (r *release) close() error { return os.RemoveAll(r.scratch) }
@@ -78,7 +76,7 @@ func (r *release) build(binary string, p platform) error {
 		return err
 	}
 	_, err = r.run([]string{"GOOS=", "GOARCH="}, "go", "run", "./internal/recipe/build",
-		"-os", p.os(), "-arch", p.arch(), "-version", r.version, "-o", binary)
+		"-os", p.os(), "-arch", p.arch(), "-commit", r.commit, "-o", binary)
 	return err
 }
 

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -23,7 +24,8 @@ const checkout = "../../.."
 // without asking, and git may only use files, so nothing is sent to that host.
 type gitHost struct {
 	t           *testing.T
-	module      string
+	module, tag string
+	repository  repository
 	environment []string
 }
 
@@ -45,7 +47,7 @@ func publish(t *testing.T) *gitHost {
 	must(repository(checkout).git("clone", "--quiet", "--no-tags", ".", string(r)))
 	r.configure()
 	must(r.git("checkout", "--quiet", "-B", "main"))
-	must(release(r, h.module, "v0.1.0"))
+	h.repository, h.tag = r, must(release(r, h.module, ""))
 	return h
 }
 
@@ -80,13 +82,16 @@ func (h *gitHost) run(dir string, args ...string) string {
 	return strings.TrimSpace(string(printed))
 }
 
-// program returns a new module with examples/hello, which imports the SDK from a path and uses one node.
-func (h *gitHost) program(path, address string) (dir string) {
+// program follows docs/build/sdks.md as a revision has it, and returns the directory of the program, which uses one
+// node. The commands that get the SDK run with the settings.
+func (h *gitHost) program(revision, address string, settings ...string) (dir string) {
+	page := must(h.repository.git("show", revision+":docs/build/sdks.md"))
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```.*?```sh\n(.*?)```").FindStringSubmatch(page)
 	dir = h.t.TempDir()
-	source := must(withImportsOf(path, must(os.ReadFile(filepath.Join(checkout, "examples", "hello", "main.go")))))
-	source = regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAll(source, []byte(address))
-	write(h.t, filepath.Join(dir, "main.go"), string(source))
+	write(h.t, filepath.Join(dir, "main.go"), regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllString(blocks[1], address))
 	h.run(dir, "go", "mod", "init", "app")
+	commands := strings.ReplaceAll(blocks[2], "HOST/OWNER/tidemark", h.module)
+	h.run(dir, slices.Concat([]string{"env"}, settings, []string{"sh", "-ec", commands})...)
 	return dir
 }
 
@@ -126,32 +131,22 @@ func TestInstallFromAGitHost(t *testing.T) {
 	bin := t.TempDir()
 	h.run(bin, "env", "GOBIN="+bin, "go", "install", h.module+"/cmd/tidemark@latest")
 	binary := filepath.Join(bin, "tidemark")
-	if version := h.run(bin, binary, "version"); !strings.Contains(version, "v0.1.0") {
+	if version := h.run(bin, binary, "version"); strings.Fields(version)[1] != h.tag[1:] {
 		t.Errorf("the installed binary says:\n%s", version)
 	}
 	address := serve(t, binary)
 
 	t.Log("the manual's lines, on the main branch")
-	page := string(must(os.ReadFile(filepath.Join(checkout, "docs", "build", "sdks.md"))))
-	lines := regexp.MustCompile(`go mod (edit -replace \S+|tidy)`).FindAllString(page, -1)
-	if len(lines) != 2 {
-		t.Fatalf("docs/build/sdks.md has the lines %q", lines)
-	}
-	dir := h.program(ownPath, address)
-	for _, line := range lines {
-		h.run(dir, strings.Fields(strings.Replace(line, "HOST/OWNER/tidemark", h.module, 1))...)
-	}
+	dir := h.program("main", address)
 	if got := h.run(dir, "go", "run", "."); got != "appended as 1\n1 alice: hello\n"+
 		"the tail delivers 1\nbob has missed 1\nbob has read up to 1" {
 		t.Errorf("the program prints %q", got)
 	}
 
-	t.Log("go get, of the tag")
-	dir = h.program(h.module, address)
+	t.Log("the manual's lines, at the tag")
 	cache, empty := h.run(dir, "go", "env", "GOMODCACHE"), t.TempDir()
 	proxies := "file://" + cache + "/cache/download," + h.run(dir, "go", "env", "GOPROXY")
-	h.run(dir, "env", "GOMODCACHE="+empty, "GOPROXY="+proxies, "go", "get", h.module+"/client")
-	h.run(dir, "env", "GOMODCACHE="+empty, "GOPROXY="+proxies, "go", "mod", "tidy")
+	dir = h.program(h.tag, address, "GOMODCACHE="+empty, "GOPROXY="+proxies)
 	for pattern, want := range map[string]bool{
 		"google.golang.org/grpc@*": true, "github.com/cockroachdb/*": false, "github.com/hashicorp/*": false,
 	} {

@@ -13,16 +13,19 @@ import (
 	"log"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/module"
-	"golang.org/x/mod/semver"
 )
+
+// versionFile has the version of the product, which the binary embeds.
+const versionFile = "cmd/tidemark/VERSION"
 
 func main() {
 	source := flag.String("source", "..", "`directory` of the repository")
 	path := flag.String("module", "", "public module `path`, such as host.example/owner/tidemark")
-	tag := flag.String("tag", "", "`version` to tag, such as v0.1.0; by default the patch after the newest tag")
+	tag := flag.String("tag", "", "the `tag` that you expect; any other than that of "+versionFile+" is refused")
 	flag.Parse()
 	log.SetFlags(0)
 
@@ -64,7 +67,7 @@ func release(r repository, path, tag string) (_ string, err error) {
 		_, removal := r.git("worktree", "remove", "--force", dir)
 		err = errors.Join(err, removal)
 	}()
-	if err := rewrite(dir, path); err != nil {
+	if err := rewrite(dir, path, tag); err != nil {
 		return "", err
 	}
 	message := "all: release " + tag + " as " + path
@@ -80,43 +83,28 @@ func (r repository) check(path, tag string) (string, error) {
 	if path == "" {
 		return "", errors.New("name the module path: make release MODULE=host.example/owner/tidemark")
 	}
-	listed, err := r.git("tag", "--list")
+	version, err := r.git("show", "HEAD:"+versionFile)
 	if err != nil {
 		return "", err
 	}
-	tags := strings.Fields(listed)
-	if tag == "" {
-		tag = nextTag(tags)
+	if tag != "" && tag != "v"+version {
+		return "", fmt.Errorf("the tag %s is not that of the version %s; leave out TAG, or change %s",
+			tag, version, versionFile)
 	}
-	if tag != semver.Canonical(tag) {
-		return "", fmt.Errorf("the tag %q is no version such as v0.1.0", tag)
-	}
+	tag = "v" + version
 	if err := module.Check(path, tag); err != nil {
 		return "", err
 	}
-	for _, taken := range tags {
-		if taken == tag {
-			return "", fmt.Errorf("the tag %s exists; a published version must never change", tag)
-		}
+	tags, err := r.git("tag", "--list")
+	if err != nil {
+		return "", err
+	}
+	if slices.Contains(strings.Fields(tags), tag) {
+		return "", fmt.Errorf("the tag %s exists, and must never change; raise the version in %s", tag, versionFile)
 	}
 	changes, err := r.git("status", "--porcelain", "--untracked-files=no")
 	if err == nil && changes != "" {
 		err = fmt.Errorf("commit these changes first, or the release lacks them:\n%s", changes)
 	}
 	return tag, err
-}
-
-// nextTag returns the patch version after the newest release.
-func nextTag(tags []string) string {
-	newest := ""
-	for _, tag := range tags {
-		if tag == semver.Canonical(tag) && semver.Prerelease(tag) == "" && semver.Compare(tag, newest) > 0 {
-			newest = tag
-		}
-	}
-	var major, minor, patch int
-	if _, err := fmt.Sscanf(newest, "v%d.%d.%d", &major, &minor, &patch); err != nil {
-		return "v0.1.0"
-	}
-	return fmt.Sprintf("v%d.%d.%d", major, minor, patch+1)
 }

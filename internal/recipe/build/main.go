@@ -12,7 +12,7 @@ import (
 func main() {
 	var b recipe.Binary
 	flag.StringVar(&b.Path, "o", "bin/tidemark", "the `file` to write")
-	flag.StringVar(&b.Version, "version", "", "the version of the binary (default: what git says)")
+	flag.StringVar(&b.Commit, "commit", "", "the commit that the binary names (default: what git says)")
 	flag.StringVar(&b.OS, "os", "", "as GOOS (default: this machine's)")
 	flag.StringVar(&b.Arch, "arch", "", "as GOARCH (default: this machine's)")
 	flag.Parse()

@@ -149,14 +149,14 @@ func binary(ctx context.Context, options run.Options) (string, error) {
 	return path, nil
 }
 
-// version is what the program says about itself.
+// version returns the commit that the program names, or else its version.
 func version(ctx context.Context, binary string) string {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, binary, "version").Output()
 	// The first line is the name and the version.
 	if fields := strings.Fields(string(out)); err == nil && len(fields) > 1 {
-		return fields[1]
+		return fields[1][strings.Index(fields[1], "+")+1:]
 	}
 	return "unknown"
 }

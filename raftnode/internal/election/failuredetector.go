@@ -48,6 +48,8 @@ type failureDetector struct {
 	// cause is CauseDead or CauseResigned once the node knows it of the leader, since concluded.
 	cause     string
 	concluded time.Time
+	// resignedTerm is the term of the last resignation, which can arrive before observe has seen that leader.
+	resignedTerm uint64
 	// endedBefore counts the connections that had ended when the leader was last heard.
 	endedBefore uint64
 }
@@ -68,6 +70,9 @@ func (d *failureDetector) observe(now leaderObservation, elapsed time.Duration) 
 			// The node has heard from this leader, or it would not know it, and the connection has
 			// ended already.
 			d.endedBefore--
+		}
+		if now.leader != "" && now.term == d.resignedTerm && time.Since(d.concluded) < d.resignationLasts {
+			d.cause = CauseResigned
 		}
 		if wasGone && now.leader == "" && now.term == before.term {
 			// Raft's own timer has made it forget the leader. The others may need this node's support.
@@ -142,5 +147,18 @@ func (d *failureDetector) conclude(leader string, term uint64, cause string, ask
 	defer d.mu.Unlock()
 	if d.seen.leader == leader && d.seen.term == term && !d.seen.heard.At.After(asked) {
 		d.cause, d.concluded = cause, time.Now()
+	}
+}
+
+// resigned records that the leader of term has asked for another one.
+func (d *failureDetector) resigned(term uint64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if term < max(d.seen.term, d.resignedTerm) {
+		return
+	}
+	d.resignedTerm, d.concluded = term, time.Now()
+	if d.seen.leader != "" && d.seen.term == term {
+		d.cause = CauseResigned
 	}
 }

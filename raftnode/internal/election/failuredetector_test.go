@@ -106,6 +106,22 @@ func TestDetectorResignation(t *testing.T) {
 	wantGone(t, d, "")
 }
 
+// A winner that stands still resigns within milliseconds, and repeats that only a second later.
+func TestDetectorKeepsAResignationThatComesBeforeItsLeader(t *testing.T) {
+	t.Parallel()
+	d := newDetector()
+	d.resigned(3)
+	d.resigned(5)
+	wantGone(t, d, "")
+	d.observe(leaderObservation{term: 5}, time.Millisecond)
+	d.observe(leaderObservation{"n2", 5, peer.Heard{At: at(time.Second), Streams: 2}}, time.Millisecond)
+	wantGone(t, d, CauseResigned)
+	d.observe(leaderObservation{"n3", 6, peer.Heard{At: at(time.Second), Streams: 2}}, time.Millisecond)
+	wantGone(t, d, "")
+	d.resigned(6)
+	wantGone(t, d, CauseResigned)
+}
+
 func TestDetectorNoLeader(t *testing.T) {
 	t.Parallel()
 	d := newDetector()

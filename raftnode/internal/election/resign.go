@@ -42,8 +42,8 @@ func (e *Elections) sendResignation(term uint64) {
 }
 
 // Resigned records that the leader of term has asked for the election of another one.
-func (e *Elections) Resigned(leader string, term uint64) {
-	e.detector.conclude(leader, term, CauseResigned, time.Now())
+func (e *Elections) Resigned(term uint64) {
+	e.detector.resigned(term)
 	e.Kick()
 }
 

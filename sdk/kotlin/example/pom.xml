@@ -11,7 +11,7 @@
     <dependency>
       <groupId>tidemark</groupId>
       <artifactId>tidemark-device</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
     </dependency>
   </dependencies>
 
