@@ -47,7 +47,7 @@ func (r *run) finalCheck(roaming *follower) {
 
 // checkMember reads everything back from a member. It reports false if ctx has ended, or if the client has reached
 // another node.
-func (r *run) checkMember(ctx context.Context, c *client.Client, m *member, tail *follower) bool {
+func (r *run) checkMember(ctx context.Context, c *client.Client, m *member, tails ...*follower) bool {
 	var checked bool
 	r.roster.update(m, func(m *member) {
 		if checked = m.checked; !checked {
@@ -65,11 +65,12 @@ func (r *run) checkMember(ctx context.Context, c *client.Client, m *member, tail
 	if ctx.Err() != nil {
 		return false
 	}
-	r.awaitTail(ctx, tail, func(lacks uint64) {
-		r.roster.update(m, func(m *member) {
-			m.progressed, m.problem = time.Now(), fmt.Errorf("its tail has not delivered the last %d messages", lacks)
+	for _, tail := range tails {
+		r.awaitTail(ctx, tail, func(lacks uint64) {
+			problem := fmt.Errorf("its tail has not delivered the last %d messages", lacks)
+			r.roster.update(m, func(m *member) { m.progressed, m.problem = time.Now(), problem })
 		})
-	})
+	}
 	for ctx.Err() == nil {
 		// This status also shows the members that have joined meanwhile.
 		status, err := r.identify(ctx, c, m)

@@ -7,6 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	grpcstatus "google.golang.org/grpc/status"
+
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/failstop/pause"
@@ -48,6 +51,7 @@ func (r *run) learn(status *pb.StatusResponse) {
 		return
 	}
 	r.roster.learnLeader(status)
+	r.roster.learnStart(status)
 	r.roster.learnMembers(status, func(ctx context.Context, m *member) {
 		r.observers.Go(func() { r.attend(ctx, m) })
 	})
@@ -73,8 +77,9 @@ func (r *run) checkHistory(h tidemark.History) bool {
 func (r *run) attend(ctx context.Context, m *member) {
 	for {
 		visit, leave := context.WithCancel(ctx)
-		if c := r.reach(visit, m, leave); c != nil {
-			r.visit(visit, leave, c, m)
+		tail := r.newFollower(m.id)
+		if c := r.reach(visit, m, leave, tail); c != nil {
+			r.visit(visit, leave, c, m, tail)
 			c.Close()
 		}
 		leave()
@@ -85,8 +90,14 @@ func (r *run) attend(ctx context.Context, m *member) {
 }
 
 // reach returns a client that calls only the member, or nil. The roster calls leave if the member moves.
-func (r *run) reach(ctx context.Context, m *member, leave context.CancelFunc) *client.Client {
-	observer := client.WithObserver(func(a client.Attempt) { r.observeTail(m.id, a.Err) })
+func (r *run) reach(ctx context.Context, m *member, leave context.CancelFunc, tail *follower) *client.Client {
+	observer := client.WithObserver(func(a client.Attempt) {
+		// The member's other tail is canceled whenever it is due to continue.
+		if a.Operation == "Tail" && !canceled(a.Err) {
+			r.observeTail(m.id, a.Err)
+			tail.excuse()
+		}
+	})
 	var problem error
 	for _, address := range r.roster.addressesOf(m, r.Endpoints, leave) {
 		c, err := r.Connect([]string{address}, client.WithoutDiscovery(), observer)
@@ -102,6 +113,10 @@ func (r *run) reach(ctx context.Context, m *member, leave context.CancelFunc) *c
 		}
 	}
 	return nil
+}
+
+func canceled(err error) bool {
+	return errors.Is(err, context.Canceled) || grpcstatus.Code(err) == codes.Canceled
 }
 
 var errOtherNode = errors.New("another node answers at its address")
@@ -120,7 +135,8 @@ func (r *run) identify(ctx context.Context, c *client.Client, m *member) (*pb.St
 }
 
 // visit tests a member through one client until ctx ends. It calls leave if the client reaches another node.
-func (r *run) visit(ctx context.Context, leave context.CancelFunc, c *client.Client, m *member) {
+// tail is the member's lasting tail.
+func (r *run) visit(ctx context.Context, leave context.CancelFunc, c *client.Client, m *member, tail *follower) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	calls.Go(func() {
@@ -130,14 +146,15 @@ func (r *run) visit(ctx context.Context, leave context.CancelFunc, c *client.Cli
 			}
 		})
 	})
-	calls.Go(func() { r.read(ctx, c, m) })
+	calls.Go(func() { r.read(ctx, c, m, tail) })
 	calls.Go(func() { r.repeat(ctx, c, m.id) })
-	tail := r.newFollower(c, m.id)
-	calls.Go(func() { tail.run(ctx) })
+	calls.Go(func() { tail.run(ctx, c, lasting) })
+	resuming := r.newFollower(m.id)
+	calls.Go(func() { resuming.run(ctx, c, resumePause) })
 	select {
 	case <-ctx.Done():
 	case <-r.checking:
-		if !r.checkMember(ctx, c, m, tail) {
+		if !r.checkMember(ctx, c, m, tail, resuming) {
 			leave()
 		}
 	}

@@ -22,7 +22,7 @@ type meter struct {
 	reads, tailed, acks, repeats atomic.Int64
 
 	mu sync.Mutex
-	// loaded is how long the load lasted, once ended is set.
+	// loaded is how long the writers ran, once ended is set.
 	loaded time.Duration
 	ended  bool
 	// calls has the call that each writer has in flight.
@@ -67,10 +67,8 @@ func (m *meter) acknowledge(t *timeline) {
 	delete(m.calls, t)
 	m.acknowledged += c.messages
 	m.failure = nil
-	if !m.ended {
-		m.endPause(now)
-		m.series.at(now.Sub(m.started)).add(c.messages, now.Sub(c.begun))
-	}
+	m.endPause(now)
+	m.series.at(now.Sub(m.started)).add(c.messages, now.Sub(c.begun))
 }
 
 // endPause is for a caller that holds mu.
@@ -98,7 +96,7 @@ func (m *meter) explain(err error) {
 	m.failure = err
 }
 
-// end ends the load, and a pause that lasts until then.
+// end is called when the writers have ended. The calls that remain were never answered.
 func (m *meter) end() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -107,6 +105,14 @@ func (m *meter) end() {
 		m.endPause(now)
 	}
 	m.loaded, m.ended = now.Sub(m.started), true
+}
+
+// unanswered returns how many messages the writers have given up. They have ended.
+func (m *meter) unanswered() (messages int64) {
+	for _, c := range m.calls {
+		messages += c.messages
+	}
+	return messages
 }
 
 func (m *meter) hasEnded() bool {
@@ -135,7 +141,7 @@ func (m *meter) second(v view) (acknowledged, failing int64, failure error) {
 }
 
 // tick prints one line a second until ctx ends.
-func (r *run) tick(ctx context.Context) {
+func (r *run) tick(ctx, loading context.Context) {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	for before := int64(0); ; {
@@ -149,6 +155,9 @@ func (r *run) tick(ctx context.Context) {
 		line := fmt.Sprintf("%s acknowledged (+%s)  %s failing  leader %s  silent: %s",
 			count(acknowledged), count(acknowledged-before), count(failing), cmp.Or(v.leader, "unknown"),
 			cmp.Or(strings.Join(v.silent, " "), "none"))
+		if loading.Err() != nil {
+			line += "  waiting for the last appends"
+		}
 		if failing > 0 && failure != nil {
 			line += "  (" + failure.Error() + ")"
 		}

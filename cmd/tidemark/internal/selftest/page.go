@@ -47,7 +47,7 @@ func (r *Report) WriteHTML(w io.Writer) error {
 		}
 		figures = append(figures, figure{f.name, value, f.n > 0})
 	}
-	figures = append(figures, figure{"longest pause", duration(r.LongestPause.Length), r.pausedTooLong()})
+	figures = append(figures, figure{"longest pause", r.longestPause(), r.pausedTooLong()})
 	return page().Execute(w, map[string]any{
 		"R": r, "Verdict": strings.ToUpper(string(r.Verdict)), "Figures": figures,
 		"Charts": []plot.Chart{r.rateChart(), r.latencyChart(), r.leaderChart(), r.silenceChart()},

@@ -19,12 +19,14 @@ const (
 	cursorEvery = 3
 )
 
-// read reads linearizably at one member until ctx ends. These reads also decide whether the member is silent.
-func (r *run) read(ctx context.Context, c *client.Client, m *member) {
+// read reads linearizably at one member until ctx ends. These reads also decide whether the member or its
+// lasting tail is silent.
+func (r *run) read(ctx context.Context, c *client.Client, m *member, tail *follower) {
 	for turn := 0; ; turn++ {
 		call, cancel := context.WithTimeout(ctx, r.Timeout)
 		if r.readNewest(call, c, m.id) == nil {
 			r.roster.answered(m)
+			tail.nodeAnswered()
 			if turn%cursorEvery == 0 {
 				// A failed call shows nothing.
 				_ = r.readCursor(call, c, m.id, r.timelines[turn/cursorEvery%writers], false)

@@ -3,6 +3,7 @@ package selftest
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,7 +36,12 @@ type Report struct {
 	Duration time.Duration `json:"duration_ns"`
 	Rate     int           `json:"rate"`
 
+	// Faults are those that the run has seen before its final check. A pass without any has tested no fault.
+	Faults []Fault `json:"faults"`
+
 	Acknowledged int64 `json:"acknowledged"`
+	// Unanswered counts the appends that the run has given up. With any, the last pause has no known end.
+	Unanswered int64 `json:"unanswered"`
 	// These count the findings. Without a verdict they are incomplete.
 	Lost             int64 `json:"lost"`
 	Doubled          int64 `json:"doubled"`
@@ -84,7 +90,7 @@ func (r *run) report() *Report {
 		StaleReads: j.counts[StaleRead], TailGaps: j.counts[TailGap], CursorsMovedBack: j.counts[CursorMovedBack],
 		Reads: m.reads.Load(), Tailed: m.tailed.Load(), Acks: m.acks.Load(), Repeats: m.repeats.Load(),
 		FailedAttempts: m.failedAttempts, Standbys: v.standbys, Samples: m.series.samples(m.loaded),
-		Findings: []Finding{}, Members: []Member{},
+		Faults: r.faults, Unanswered: m.unanswered(), Findings: []Finding{}, Members: []Member{},
 	}
 	for _, kind := range kinds {
 		if j.counts[kind] > 0 {
@@ -131,6 +137,8 @@ func (r *Report) decide(voided, doubted string) {
 		r.Reason = "no node has named the members"
 	case len(missing) > 0:
 		r.Reason = fmt.Sprintf("cannot read back from %s (%s)", strings.Join(missing, ", "), problem)
+	case r.Unanswered > 0:
+		r.Reason = fmt.Sprintf("the last %s appends got no answer", count(r.Unanswered))
 	case doubted != "":
 		r.Reason = doubted
 	case r.Acknowledged == 0:
@@ -142,17 +150,35 @@ func (r *Report) decide(voided, doubted string) {
 
 func (r *Report) pausedTooLong() bool { return r.MaxPause > 0 && r.LongestPause.Length > r.MaxPause }
 
-func (r *Report) summary() string {
-	pause := "longest pause " + duration(r.LongestPause.Length)
-	if r.MaxPause > 0 {
-		pause += fmt.Sprintf(" (limit %v)", r.MaxPause)
+// longestPause returns the length of the longest pause, as far as it is known.
+func (r *Report) longestPause() string {
+	if r.Unanswered > 0 {
+		return "at least " + duration(r.LongestPause.Length)
 	}
+	return duration(r.LongestPause.Length)
+}
+
+func (r *Report) summary() string {
+	end := "longest pause " + r.longestPause()
+	if r.MaxPause > 0 {
+		end += fmt.Sprintf(" (limit %v)", r.MaxPause)
+	}
+	end += "; " + faults(r.Faults).String()
 	if r.Verdict == NoVerdict {
-		return fmt.Sprintf("NO VERDICT: %s; %s acknowledged, %s", r.Reason, count(r.Acknowledged), pause)
+		return fmt.Sprintf("NO VERDICT: %s; %s acknowledged, %s", r.Reason, count(r.Acknowledged), end)
+	}
+	unchecked := slices.Clone(r.Standbys)
+	for _, m := range r.Members {
+		if m.Problem != "" {
+			unchecked = append(unchecked, m.ID)
+		}
+	}
+	if len(unchecked) > 0 {
+		end += "; not checked: " + strings.Join(unchecked, ", ")
 	}
 	return fmt.Sprintf("%s: %s acknowledged, %s lost, %s doubled, %s reordered, %s stale reads, %s gaps in tails, "+
 		"%s cursors moved back, %s", strings.ToUpper(string(r.Verdict)), count(r.Acknowledged), count(r.Lost),
-		count(r.Doubled), count(r.Reordered), count(r.StaleReads), count(r.TailGaps), count(r.CursorsMovedBack), pause)
+		count(r.Doubled), count(r.Reordered), count(r.StaleReads), count(r.TailGaps), count(r.CursorsMovedBack), end)
 }
 
 func duration(d time.Duration) string { return plot.Duration(float64(d)) }

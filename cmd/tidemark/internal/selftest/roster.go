@@ -25,6 +25,8 @@ type member struct {
 	remove, leave context.CancelFunc
 	// answered is when it last answered a linearizable read.
 	answered time.Time
+	// started is when its process started, or zero if it has not said so yet.
+	started time.Time
 
 	// The final check has read readBack messages from it, the last one at progressed. problem holds the check up.
 	readBack   int64
@@ -48,6 +50,8 @@ type roster struct {
 	index    uint64
 	// written is the endpoint that took the last write.
 	written string
+	// faults lacks the silences that still last.
+	faults faults
 }
 
 // compareHistory returns the first history that a node has named, and whether h agrees with it.
@@ -66,7 +70,23 @@ func (o *roster) learnLeader(status *pb.StatusResponse) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if status.GetLeaderId() != "" && status.GetTerm() >= o.term {
+		if o.leader != "" && status.GetTerm() > o.term {
+			o.faults.add(Elected, status.GetLeaderId(), 0)
+		}
 		o.leader, o.term = status.GetLeaderId(), status.GetTerm()
+	}
+}
+
+// learnStart notices a restart of the node that has sent a status. A quick restart causes no silence.
+func (o *roster) learnStart(status *pb.StatusResponse) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	m, started := o.members[status.GetNodeId()], status.GetStartedAt().AsTime()
+	if m != nil && started.After(m.started) {
+		if !m.started.IsZero() {
+			o.faults.add(Restarted, m.id, 0)
+		}
+		m.started = started
 	}
 }
 
@@ -91,6 +111,9 @@ func (o *roster) learnMembers(status *pb.StatusResponse, added func(context.Cont
 			ctx, remove := context.WithCancel(o.ctx)
 			m = &member{id: id, remove: remove, leave: func() {}, answered: time.Now(), progressed: time.Now()}
 			added(ctx, m)
+			if len(former) > 0 {
+				o.faults.add(Joined, id, 0)
+			}
 		}
 		if address := listed.GetClientAddress(); address != "" && address != m.address {
 			m.address = address
@@ -101,6 +124,8 @@ func (o *roster) learnMembers(status *pb.StatusResponse, added func(context.Cont
 	for id, m := range former {
 		if o.members[id] == nil {
 			m.remove()
+			o.faults.addSilence(m)
+			o.faults.add(Left, id, 0)
 		}
 	}
 }
@@ -159,7 +184,19 @@ func (o *roster) writer() string {
 func (o *roster) answered(m *member) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.faults.addSilence(m)
 	m.answered = time.Now()
+}
+
+// faultsSoFar returns the faults that the run has seen, with the silences that still last.
+func (o *roster) faultsSoFar() faults {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	seen := append(faults{}, o.faults...)
+	for _, id := range slices.Sorted(maps.Keys(o.members)) {
+		seen.addSilence(o.members[id])
+	}
+	return seen
 }
 
 // hinder notes why the final check of a member does not advance.

@@ -11,14 +11,14 @@
 // # What an answer may show
 //
 //	a linearizable read   at least what was acknowledged or read before it began, and at most what was sent
-//	a tail                each message after its start once and in order, with any delay
+//	a tail                each message after its start once and in order, and no silence while its node serves
 //	a cursor              at least the mark that was confirmed before the call began
 //	a repeated append     the SeqID and the digest of the first time
 //	the read-back         each acknowledged message; the last call of a writer may be there without an answer
 //
-// A failed call shows nothing, and no delay is a failure unless Config.MaxPause says so. These rules hold only while
-// nobody else changes the timelines. A trim, a deletion, another writer or a restore therefore voids the run, with
-// all that it has found.
+// A failed call shows nothing, and a pause of appends is no failure unless Config.MaxPause says so. These rules hold
+// only while nobody else changes the timelines. A trim, a deletion, another writer or a restore therefore voids the
+// run, with all that it has found.
 package selftest
 
 import (
@@ -62,7 +62,7 @@ type Config struct {
 	Duration time.Duration
 	// MaxPause is the longest pause that passes. 0 passes any.
 	MaxPause time.Duration
-	// Wait is how long the final check waits for a member that makes no progress.
+	// Wait is how long the run waits for the last appends, and then for a member that makes no progress.
 	Wait time.Duration
 	// Timeout bounds one call with its retries.
 	Timeout time.Duration
@@ -101,6 +101,8 @@ type run struct {
 	meter   meter
 	judge   judge
 	roster  roster
+	// faults are those that the roster had seen when the writers ended.
+	faults []Fault
 	// endLoad ends the load early. checking is closed when the writers have ended.
 	endLoad  context.CancelFunc
 	checking chan struct{}
@@ -162,16 +164,16 @@ func (r *run) test(ctx context.Context) {
 	defer stop()
 	r.roster.ctx = observing
 	r.observers.Go(func() { r.watchStatus(observing, r.cluster, r.learn) })
-	r.observers.Go(func() { r.tick(observing) })
+	r.observers.Go(func() { r.tick(observing, loading) })
 	// This tail moves from node to node, as that of a frontend does.
-	roaming := r.newFollower(r.cluster, anyNode)
-	r.observers.Go(func() { roaming.run(observing) })
+	roaming := r.newFollower(anyNode)
+	r.observers.Go(func() { roaming.run(observing, r.cluster, resumePause) })
 
 	r.load(loading, observing)
 	r.finalCheck(roaming)
 }
 
-// load writes until loading ends. The calls that are in flight then get one more timeout.
+// load writes until loading ends, and then waits for the appends in flight: their pause lasts until they are answered.
 func (r *run) load(loading, observing context.Context) {
 	calling, giveUp := context.WithCancel(observing)
 	defer giveUp()
@@ -181,12 +183,20 @@ func (r *run) load(loading, observing context.Context) {
 	}
 	acking.Go(func() { r.moveCursors(loading) })
 	<-loading.Done()
-	r.meter.end()
-	defer time.AfterFunc(r.Timeout, giveUp).Stop()
+	timer := time.AfterFunc(max(r.Wait, r.Timeout), giveUp)
 	writing.Wait()
+	timer.Stop()
+	r.meter.end()
+	r.faults = r.roster.faultsSoFar()
 	acking.Wait()
+	// A short run has had no turn for these calls yet.
 	if err := r.acknowledge(calling, false); err != nil && r.meter.acks.Load() == 0 {
 		r.judge.doubt("no ack succeeded, so no cursor was tested (" + err.Error() + ")")
+	}
+	if t := r.newest.Load(); t != nil && r.meter.repeats.Load() == 0 {
+		if err := r.repeatOne(calling, r.cluster, r.roster.writer(), t, t.acknowledged.Load()); err != nil {
+			r.judge.doubt("no repeated append succeeded, so no retry was tested (" + err.Error() + ")")
+		}
 	}
 }
 

@@ -59,6 +59,19 @@ func (x *trial) intercept(change func(request, reply any, send func(request any)
 	}))
 }
 
+// wrapTails passes the stream of each tail through wrap.
+func (x *trial) wrapTails(wrap func(grpc.ClientStream) grpc.ClientStream) {
+	x.between = append(x.between, grpc.WithChainStreamInterceptor(func(ctx context.Context, desc *grpc.StreamDesc,
+		conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption,
+	) (grpc.ClientStream, error) {
+		stream, err := open(ctx, desc, conn, method, options...)
+		if err != nil || method != pb.TimelineService_Tail_FullMethodName {
+			return stream, err
+		}
+		return wrap(stream), nil
+	}))
+}
+
 func (x *trial) client() *client.Client {
 	c := must.Get(client.New(x.Addresses(), client.WithDialOptions(bubble.DialOption(x.T))))
 	x.Cleanup(func() { c.Close() })
@@ -146,7 +159,7 @@ func TestPassesThroughFaultsAndChangesOfMembers(t *testing.T) {
 			must.Get(cluster.RemoveMember(t.Context(), second.ID))
 			must.Get(cluster.AddMember(t.Context(), joined.ID, joined.RaftAddress))
 		})
-		x.want(report, Pass, clean)
+		x.want(report, Pass, clean, "; faults seen: ", first.ID+" silent", " elected")
 		x.wantLine("silent: " + first.ID)
 		if len(report.Members) != 3 || report.Members[2].ID != "n4" {
 			t.Errorf("the members are %v", report.Members)
@@ -199,27 +212,6 @@ func TestUnknownOutcomesAreNoFailure(t *testing.T) {
 	})
 }
 
-func TestAPauseFailsOnlyBeyondItsLimit(t *testing.T) {
-	for limit, verdict := range map[time.Duration]Verdict{0: Pass, 2 * time.Second: Fail, time.Minute: Pass} {
-		bubble.Subtest(t, limit.String(), func(t *testing.T) {
-			x := newTrial(t, 1, rpctest.Options{})
-			x.MaxPause, x.Duration = limit, 5*time.Second
-			// The node returns only during the final check, and after the writers have given up.
-			report := x.run(func() {
-				x.Nodes()[0].Crash()
-				time.Sleep(11 * time.Second)
-				x.Nodes()[0].Start()
-			})
-			x.want(report, verdict, clean)
-			x.wantLine("8 failing  leader unknown  silent: n1")
-			x.wantLine("waiting for: n1")
-			if p := report.LongestPause; p.At.Round(time.Second) != time.Second || p.Length.Round(time.Second) != 4*time.Second {
-				t.Errorf("the longest pause is %+v", p)
-			}
-		})
-	}
-}
-
 func TestAnIdleWriterIsNoPause(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		x := newTrial(t, 1, rpctest.Options{})
@@ -256,6 +248,17 @@ func TestNoVerdict(t *testing.T) {
 			return send(request)
 		})
 		x.want(x.run(nil), NoVerdict, "no ack succeeded", "cursors are broken")
+	})
+	bubble.Subtest(t, "no retry succeeds", func(t *testing.T) {
+		x := newTrial(t, 1, rpctest.Options{})
+		x.Rate = 8 // The writers send no batches.
+		x.intercept(func(request, _ any, send func(any) error) error {
+			if _, ok := request.(*pb.AppendBatchRequest); ok {
+				return status.Error(codes.Internal, "retries are broken")
+			}
+			return send(request)
+		})
+		x.want(x.run(nil), NoVerdict, "no repeated append succeeded", "retries are broken")
 	})
 	for name, harm := range map[string]func(x *trial) error{
 		"was trimmed or deleted": func(x *trial) error {
@@ -385,7 +388,8 @@ func TestFindsAStaleReadAlsoIfItsNodeIsThenMissing(t *testing.T) {
 			x.Followers()[0].Isolate()
 			cut.Store(true)
 		})
-		x.want(report, Fail, " 0 lost, 0 doubled, 0 reordered", "stale read: message", "a later linearizable read ends at")
+		x.want(report, Fail, " 0 lost, 0 doubled, 0 reordered", "stale read: message", "a later linearizable read ends at",
+			"; not checked: n")
 	})
 }
 
@@ -439,12 +443,7 @@ func (s skipping) SendMsg(m any) error {
 func TestFindsAGapInATail(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		x := newTrial(t, 1, rpctest.Options{})
-		x.between = append(x.between, grpc.WithChainStreamInterceptor(func(ctx context.Context, desc *grpc.StreamDesc,
-			conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption,
-		) (grpc.ClientStream, error) {
-			stream, err := open(ctx, desc, conn, method, options...)
-			return skipping{stream}, err
-		}))
+		x.wrapTails(func(stream grpc.ClientStream) grpc.ClientStream { return skipping{stream} })
 		x.Duration = resumePause + time.Second
 		x.want(x.run(nil), Fail, " 0 lost, 0 doubled, 0 reordered, 0 stale", "gap in a tail: message", "at n1")
 	})

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,8 +14,15 @@ import (
 	"tidemark/internal/failstop/pause"
 )
 
-// resumePause is how often a tail is closed and continued. Tails skip most easily where they continue.
-const resumePause = 5 * time.Second
+const (
+	// resumePause is how often a tail is closed and continued. Tails skip most easily where they continue.
+	resumePause = 5 * time.Second
+	// lasting is the lifetime of a tail that is never closed. Only such a tail shows that a stream goes silent.
+	lasting = time.Duration(math.MaxInt64)
+	// silentReads is how many linearizable reads a node may answer while its open tail withholds a message. That takes
+	// at least five seconds. Counting reads leaves out the time in which the node is down, cut off or behind.
+	silentReads = 50
+)
 
 // anyNode stands for the node of a tail that moves. The SDK does not say which node has sent an event.
 const anyNode = "one of the nodes"
@@ -21,16 +30,21 @@ const anyNode = "one of the nodes"
 // follower follows all timelines through one client.
 type follower struct {
 	r *run
-	c *client.Client
 	// node is the one that the client calls, or anyNode.
 	node string
 	// delivered has the last SeqID that the tail has delivered of each timeline.
 	delivered [writers]atomic.Uint64
+
+	mu sync.Mutex
+	// owed has, for each timeline, the message that the tail must deliver next, and the reads since it became due.
+	owed [writers]struct{ message, reads uint64 }
+	// silent says that the silence of this tail was counted.
+	silent bool
 }
 
 // newFollower begins after the messages that are acknowledged by now, so a new member does not send the whole run.
-func (r *run) newFollower(c *client.Client, node string) *follower {
-	f := &follower{r: r, c: c, node: node}
+func (r *run) newFollower(node string) *follower {
+	f := &follower{r: r, node: node}
 	for i, t := range r.timelines {
 		f.delivered[i].Store(uint64(t.last()))
 	}
@@ -46,10 +60,37 @@ func (f *follower) lacks() (n uint64) {
 	return n
 }
 
-func (f *follower) run(ctx context.Context) {
+// nodeAnswered is called when the tail's node has answered a linearizable read, and so has all acknowledged messages.
+func (f *follower) nodeAnswered() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i, t := range f.r.timelines {
+		owed, next := &f.owed[i], f.delivered[i].Load()+1
+		if owed.message != next || uint64(t.last()) < next {
+			owed.message, owed.reads = next, 0
+		} else if owed.reads++; owed.reads >= silentReads && !f.silent {
+			f.silent = true
+			f.r.judge.find(Finding{
+				Kind: TailGap, Timeline: t.id, Message: next, Node: f.node,
+				Detail: fmt.Sprintf("a tail went silent before it, while the node answered %d reads", silentReads),
+			})
+		}
+	}
+}
+
+// excuse is called when a stream or a subscription has failed. A tail that is refused is not silent.
+func (f *follower) excuse() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	clear(f.owed[:])
+}
+
+// run follows until ctx ends. It closes each tail after lifetime, and continues with a new one.
+func (f *follower) run(ctx context.Context, c *client.Client, lifetime time.Duration) {
 	for ctx.Err() == nil {
-		stream, cancel := context.WithTimeout(ctx, resumePause)
-		if err := f.follow(stream); err != nil && stream.Err() == nil {
+		stream, cancel := context.WithTimeout(ctx, lifetime)
+		if err := f.follow(stream, c); err != nil && stream.Err() == nil {
+			f.excuse()
 			pause.For(ctx, retryPause)
 		}
 		cancel()
@@ -57,8 +98,8 @@ func (f *follower) run(ctx context.Context) {
 }
 
 // follow reads one tail until ctx ends or a subscription fails.
-func (f *follower) follow(ctx context.Context) error {
-	tail, err := f.c.Tail()
+func (f *follower) follow(ctx context.Context, c *client.Client) error {
+	tail, err := c.Tail()
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,8 @@ const (
 	// label is the sender and the type of all messages, by which a backend can ignore them.
 	label        = "selftest"
 	payloadBytes = 32
+	// keptReceipts is how many acknowledged messages of a timeline can be repeated late.
+	keptReceipts = 64
 )
 
 // timeline is what the run knows about one of its timelines.
@@ -35,6 +37,9 @@ type timeline struct {
 	shown tidemark.SeqID
 	// storedAgain has the first messages that a repeated append has stored under another SeqID.
 	storedAgain []uint64
+	// kept is a uniform sample of all receipts so far, whose number is receipts.
+	kept     []*receipt
+	receipts int
 }
 
 // receipt is an acknowledged append. Its number is 0 before the first one.
@@ -59,6 +64,28 @@ func newTimeline(id tidemark.TimelineID) *timeline {
 
 // last returns the SeqID of the last acknowledged message, or 0.
 func (t *timeline) last() tidemark.SeqID { return t.acknowledged.Load().result.SeqID }
+
+// acknowledge takes the receipt of the writer's last call.
+func (t *timeline) acknowledge(last *receipt) {
+	t.acknowledged.Store(last)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.receipts++; len(t.kept) < keptReceipts {
+		t.kept = append(t.kept, last)
+	} else if i := rand.N(t.receipts); i < keptReceipts {
+		t.kept[i] = last
+	}
+}
+
+// anyKept returns a receipt of any age, or nil if there is none yet.
+func (t *timeline) anyKept() *receipt {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.kept) == 0 {
+		return nil
+	}
+	return t.kept[rand.N(len(t.kept))]
+}
 
 func (t *timeline) show(seq tidemark.SeqID) {
 	t.mu.Lock()

@@ -2,6 +2,7 @@ package selftest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -19,7 +20,7 @@ const (
 	minWritePause = 10 * time.Millisecond
 	// maxDebt is how much of its schedule a writer makes up for after a pause.
 	maxDebt = time.Second
-	// repeatPause is how often a message is sent again through each member.
+	// repeatPause is how often a new and an old message are sent again through each member.
 	repeatPause = time.Second
 )
 
@@ -65,7 +66,7 @@ func (r *run) write(loading, calling context.Context, t *timeline, p *pace) {
 		results, err := r.append(calling, drafts)
 		for err != nil {
 			r.meter.explain(err)
-			if !pause.For(calling, retryPause) {
+			if r.judge.isVoid() || !pause.For(calling, retryPause) {
 				return
 			}
 			results, err = r.append(calling, drafts)
@@ -82,7 +83,7 @@ func (r *run) write(loading, calling context.Context, t *timeline, p *pace) {
 				break
 			}
 		}
-		t.acknowledged.Store(&receipt{number: last, draft: drafts[n-1], result: results[n-1].AppendResult})
+		t.acknowledge(&receipt{number: last, draft: drafts[n-1], result: results[n-1].AppendResult})
 		r.newest.Store(t)
 	}
 }
@@ -106,29 +107,39 @@ func (r *run) append(ctx context.Context, drafts []client.Draft) ([]client.Batch
 func (r *run) repeat(ctx context.Context, c *client.Client, node string) {
 	for turn := 0; pause.For(ctx, repeatPause) && !r.meter.hasEnded(); turn++ {
 		t := r.timelines[turn%writers]
-		first := t.acknowledged.Load()
-		if first.number == 0 {
-			continue
-		}
-		call, cancel := context.WithTimeout(ctx, r.Timeout)
-		results, err := c.AppendBatch(call, []client.Draft{first.draft})
-		cancel()
-		if err != nil {
-			continue
-		}
-		r.meter.repeats.Add(1)
-		again := results[0]
-		r.checkHistory(again.Position.History)
-		f := Finding{Timeline: t.id, Message: first.number, Node: node}
-		switch {
-		case again.SeqID != first.result.SeqID:
-			f.Detail = fmt.Sprintf("its retry got the SeqId %d, not %d", again.SeqID, first.result.SeqID)
-			r.judge.misplace(f)
-			t.storeAgain(first.number)
-		case (!again.Duplicate || again.Digest != first.result.Digest) && !first.lost.Swap(true):
-			// The retry has repaired the timeline, so the read-back will not notice.
-			f.Kind, f.Detail = Lost, "it was acknowledged, and its retry was stored as a new message"
-			r.judge.find(f)
+		if old := t.anyKept(); old != nil {
+			// A failed call shows nothing.
+			_ = r.repeatOne(ctx, c, node, t, t.acknowledged.Load())
+			_ = r.repeatOne(ctx, c, node, t, old)
 		}
 	}
+}
+
+// repeatOne sends an acknowledged message again, and judges the answer. It returns the error of a call without one.
+func (r *run) repeatOne(ctx context.Context, c *client.Client, node string, t *timeline, first *receipt) error {
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	defer cancel()
+	f := Finding{Timeline: t.id, Message: first.number, Node: node}
+	results, err := c.AppendBatch(ctx, []client.Draft{first.draft})
+	if errors.Is(err, tidemark.ErrMessageIDConflict) {
+		f.Detail = "its retry was refused, because the node has other content under its id"
+		r.judge.misplace(f)
+	}
+	if err != nil {
+		return err
+	}
+	r.meter.repeats.Add(1)
+	again := results[0]
+	r.checkHistory(again.Position.History)
+	switch {
+	case again.SeqID != first.result.SeqID:
+		f.Detail = fmt.Sprintf("its retry got the SeqId %d, not %d", again.SeqID, first.result.SeqID)
+		r.judge.misplace(f)
+		t.storeAgain(first.number)
+	case (!again.Duplicate || again.Digest != first.result.Digest) && !first.lost.Swap(true):
+		// The retry has repaired the timeline, so the read-back will not notice.
+		f.Kind, f.Detail = Lost, "it was acknowledged, and its retry was stored as a new message"
+		r.judge.find(f)
+	}
+	return nil
 }

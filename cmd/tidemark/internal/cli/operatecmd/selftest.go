@@ -23,16 +23,17 @@ const selftestHelp = `Put load on a running cluster, and judge whether it keeps 
 stop machines. The command injects no faults. It appends with retries, reads linearizably at
 each member, follows tails, and moves cursors. It prints one line a second to standard error.
 
-The load ends after --duration, or at the first Ctrl-C. The final check then waits until every
-member serves, and reads all messages back from each. The verdict is one line on standard
-output; -o json prints the whole report. The report is also written as JSON and as an HTML page.
+The load ends after --duration, or at the first Ctrl-C. The run then waits until its last appends
+are answered and every member serves, and reads all messages back from each. The verdict is one
+line on standard output, which also names the faults that the run saw; -o json prints the whole
+report. The report is also written as JSON and as an HTML page.
 
 The run writes only below a new name within --prefix, and deletes its timelines after a pass.
 It needs the rights of "tidemark grant SUBJECT --rights selftest PREFIX". Its memory does not
 grow, so it can run for hours.
 
-Exit status: 0 pass, 1 fail, 7 no verdict. There is no verdict if the run cannot begin, if a
-member cannot be read back, or if a policy trims the timelines.`
+Exit status: 0 pass, 1 fail, 7 no verdict. There is no verdict if the run cannot begin, if its
+last appends get no answer, if a member cannot be read back, or if a policy trims the timelines.`
 
 func selftestCommand(a *kit.App) *cobra.Command {
 	var cfg selftest.Config
@@ -64,7 +65,7 @@ func selftestCommand(a *kit.App) *cobra.Command {
 	flags.DurationVar(&cfg.MaxPause, "max-pause", 0,
 		"fail if no append is acknowledged for longer than this; 0 for no limit")
 	flags.DurationVar(&cfg.Wait, "wait", 2*time.Minute,
-		"how long the final check waits for a member that makes no progress")
+		"how long to wait for the last appends, and then for a member that makes no progress")
 	flags.StringVar(&cfg.Prefix, "prefix", "selftest/", "write below a new name within this `prefix`")
 	flags.StringVar(&directory, "report", ".",
 		"write selftest-NAME.json and selftest-NAME.html into this `directory`; empty for no files")
