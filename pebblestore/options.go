@@ -70,7 +70,7 @@ func DefaultOptions() Options {
 		// A larger memtable makes fewer and larger tables, so less is rewritten, but it takes twice as much memory.
 		// This one is applied again from the log in a second or two.
 		MemtableBytes: 20 << 20,
-		// Enough for some 750,000 timelines with two senders each. It is only taken when it is needed.
+		// Enough for some 600,000 timelines with two senders each. It is only taken when it is needed.
 		ResidentBytes: 512 << 20,
 		// Enough for some 12 million random ids. It is only taken when it is needed.
 		FilterBytes: 32 << 20,
