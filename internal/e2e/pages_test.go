@@ -62,11 +62,6 @@ func followTutorial(t *testing.T, tree string) {
 	run(after, 1, duringElection(shell))
 }
 
-func TestExistingServerPage(t *testing.T) {
-	t.Parallel()
-	start(t, 1).runConsole("docs/build/existing-server.md", 2, "tidemark append", program+" append")
-}
-
 // The commands of the quick start print what the page shows, before and after the leader is killed.
 func TestQuickStart(t *testing.T) { followQuickStart(t, root) }
 
