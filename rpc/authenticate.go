@@ -51,13 +51,16 @@ func (s *Server) authenticate(ctx context.Context, connection connectionInfo, in
 		Authorization: strings.Join(info.Header[authorizationKey], ","),
 		Forwarded:     strings.Join(info.Header[callerKey], ","),
 	}
-	isHealth := strings.HasPrefix(info.FullMethodName, healthPrefix)
-	if isHealth && proof == (authn.Proof{}) && connection.Certificate == nil {
-		return s.strangers.admit(ctx)
-	}
 	method := info.FullMethodName
-	if isHealth || !s.options.Auth.MustVerify(connection.Connection, proof) ||
-		connection.unverified.Load() >= maxUnverified {
+	if strings.HasPrefix(method, healthPrefix) {
+		if proof != (authn.Proof{}) || connection.Certificate != nil {
+			if known := s.identify(ctx, connection.Connection, proof, method); refusalOf(known) == nil {
+				return known
+			}
+		}
+		return s.admitStranger(ctx, connection.strangers, method)
+	}
+	if !s.options.Auth.MustVerify(connection.Connection, proof) || connection.unverified.Load() >= maxUnverified {
 		return s.identify(ctx, connection.Connection, proof, method)
 	}
 	connection.unverified.Add(1)
@@ -98,11 +101,8 @@ func (s *Server) identify(
 	if err == nil {
 		err = connection.CountFor(caller)
 	}
-	switch {
-	case err == nil:
+	if err == nil {
 		return authn.WithCaller(ctx, caller)
-	case strings.HasPrefix(fullMethod, healthPrefix):
-		return s.strangers.admit(ctx)
 	}
 	return context.WithValue(ctx, refusalKey{}, s.refuse(fullMethod, err))
 }
@@ -159,6 +159,7 @@ type connectionInfo struct {
 	meter *meteredConn
 	// unverified counts the calls that have an identifyKey and have not used it.
 	unverified *atomic.Int32
+	strangers  *strangers
 }
 
 func (connectionInfo) AuthType() string { return "tidemark" }
@@ -178,7 +179,7 @@ func (known connections) ServerHandshake(conn net.Conn) (_ net.Conn, _ credentia
 	case ofMember:
 		c.OfMember = true
 	}
-	return meter, connectionInfo{c, meter, new(atomic.Int32)}, err
+	return meter, connectionInfo{c, meter, new(atomic.Int32), new(strangers)}, err
 }
 
 // ClientHandshake implements credentials.TransportCredentials, as do the methods below.

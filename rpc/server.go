@@ -91,9 +91,8 @@ type Server struct {
 
 	inProcess *inProcess
 
-	health     *health.Server
+	health     *healthServer
 	healthDone chan struct{}
-	strangers  strangers
 	followers  followerStreams
 	departures departures
 
@@ -119,7 +118,7 @@ func New(o Options) (*Server, error) {
 		leader:     newLeaderConnections(o.DialLeader),
 		members:    &memberConnections{dial: o.DialMember},
 		board:      switchboard.New(o.SettleTime),
-		health:     health.NewServer(),
+		health:     &healthServer{Server: health.NewServer()},
 		healthDone: make(chan struct{}),
 		draining:   make(chan struct{}),
 	}

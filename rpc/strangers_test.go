@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -19,23 +20,46 @@ import (
 func TestStrangers(t *testing.T) { bubble.Run(t, testStrangers) }
 func testStrangers(t *testing.T) {
 	c, ctx := startSecure(t), within(t)
-	health := grpc_health_v1.NewHealthClient(c.Leader().Dial(c.withToken("")))
-	var watches []grpc_health_v1.Health_WatchClient
-	for range 500 {
-		watches = append(watches, must(health.Watch(ctx, &grpc_health_v1.HealthCheckRequest{}))(t))
-		must(watches[len(watches)-1].Recv())(t)
+	c.awaitHealth(true, c.Leader())
+	connect := func() grpc_health_v1.HealthClient {
+		return grpc_health_v1.NewHealthClient(c.Leader().Dial(c.withToken("")))
 	}
-	if _, err := watches[400].Recv(); status.Code(err) != codes.Canceled {
-		t.Errorf("an old stream of a stranger: %v", err)
+	request := &grpc_health_v1.HealthCheckRequest{}
+	var frontends []grpc_health_v1.Health_WatchClient
+	for range 100 {
+		frontends = append(frontends, must(connect().Watch(ctx, request))(t))
+		must(frontends[len(frontends)-1].Recv())(t)
 	}
-	must(health.Check(ctx, &grpc_health_v1.HealthCheckRequest{}))(t)
-	must(grpc_health_v1.NewHealthClient(c.Leader().Dial(c.Certificates.AsAdmin)).Check(ctx,
-		&grpc_health_v1.HealthCheckRequest{}))(t)
+	greedy, watches := connect(), map[codes.Code]int{}
+	watching, stop := context.WithCancel(ctx)
+	for range 100 {
+		_, err := must(greedy.Watch(watching, request))(t).Recv()
+		watches[status.Code(err)]++
+	}
+	if watches[codes.OK] != 4 || watches[codes.Unimplemented] != 96 {
+		t.Errorf("the watches of one connection: %v", watches)
+	}
+	if _, err := greedy.Check(ctx, request); reason(err) != "OVERLOADED" {
+		t.Errorf("a further check on that connection: %v", err)
+	}
+	must(connect().Check(ctx, request))(t)
+	must(grpc_health_v1.NewHealthClient(c.Leader().Dial(c.Certificates.AsAdmin)).Check(ctx, request))(t)
+	stop()
+	synctest.Wait()
+	for range 100 {
+		must(greedy.Check(ctx, request))(t)
+	}
 	huge := pb.NewClusterServiceClient(c.Leader().Dial(c.withToken(strings.Repeat("x", 1<<20))))
 	if _, err := huge.Status(ctx, &pb.StatusRequest{}); err == nil {
 		t.Error("a token of a megabyte got in")
 	}
 	c.append("conv/1", "bob")
+	c.Leader().Isolate()
+	for i, watch := range frontends {
+		if reply, err := watch.Recv(); reply.GetStatus() != grpc_health_v1.HealthCheckResponse_NOT_SERVING {
+			t.Fatalf("frontend %d hears %v, %v", i, reply, err)
+		}
+	}
 }
 
 // A refused call leaves nothing behind, however far its deadline is.

@@ -8,5 +8,11 @@ from timeline_pb2_grpc import TimelineServiceStub
 from channel import connect
 
 timelines = TimelineServiceStub(connect())
+local = pb.Consistency(local=pb.Consistency.Local())
 for line in sys.stdin:
-    print(timelines.Append(pb.AppendRequest(timeline=sys.argv[1], message_id=line.strip())).seq_id, flush=True)
+    command, *words = line.split()
+    if command == "append":
+        print(timelines.Append(pb.AppendRequest(timeline=words[0], message_id=words[1])).seq_id, flush=True)
+    else:
+        have = [pb.SyncPosition(timeline=timeline, after_seq_id=0) for timeline in words]
+        print(len(timelines.Sync(pb.SyncRequest(have=have, consistency=local)).timelines), flush=True)

@@ -1,6 +1,8 @@
 // Channels shows a channel of stock grpc-go to all nodes of a secure cluster; docs/reference/clients.md explains its
-// settings. It appends one message to the timeline in its argument for each message id on standard input, and prints
-// the SeqIds. The programs beside it do the same in other languages.
+// settings. The programs beside it do the same in other languages. Each line of standard input is a command:
+//
+//	append TIMELINE ID   appends a message, and prints its SeqId
+//	sync TIMELINE...     makes a local read, and prints how many of the timelines have messages
 package main
 
 import (
@@ -54,25 +56,41 @@ func connect() (*grpc.ClientConn, error) {
 		grpc.WithTransportCredentials(trust),
 		grpc.WithPerRPCCredentials(bearer(strings.TrimSpace(string(key)))),
 		grpc.WithDefaultServiceConfig(string(policy)),
+		grpc.WithDefaultCallOptions(grpc.MaxRetryRPCBufferSize(8<<20)),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
 		grpc.WithConnectParams(reconnect))
 }
 
-func main() {
-	if len(os.Args) != 2 {
-		log.Fatal("name one timeline")
+func run(ctx context.Context, timelines pb.TimelineServiceClient, line string) (uint64, error) {
+	switch words := strings.Fields(line); {
+	case len(words) == 3 && words[0] == "append":
+		reply, err := timelines.Append(ctx, &pb.AppendRequest{Timeline: words[1], MessageId: words[2]})
+		return reply.GetSeqId(), err
+	case len(words) > 1 && words[0] == "sync":
+		local := &pb.Consistency_Local_{Local: &pb.Consistency_Local{}}
+		request := &pb.SyncRequest{Consistency: &pb.Consistency{Level: local}}
+		for _, id := range words[1:] {
+			request.Have = append(request.Have, &pb.SyncPosition{Timeline: id, Start: &pb.SyncPosition_AfterSeqId{}})
+		}
+		reply, err := timelines.Sync(ctx, request)
+		return uint64(len(reply.GetTimelines())), err
 	}
+	return 0, fmt.Errorf("%q is no command", line)
+}
+
+func main() {
 	channel, err := connect()
 	if err != nil {
 		log.Fatal(err)
 	}
 	timelines := pb.NewTimelineServiceClient(channel)
-	for ids := bufio.NewScanner(os.Stdin); ids.Scan(); {
-		request := &pb.AppendRequest{Timeline: os.Args[1], MessageId: ids.Text()}
-		reply, err := timelines.Append(context.Background(), request)
+	lines := bufio.NewScanner(os.Stdin)
+	lines.Buffer(nil, 8<<20)
+	for lines.Scan() {
+		result, err := run(context.Background(), timelines, lines.Text())
 		if err != nil {
 			log.Fatal(err)
 		}
-		fmt.Println(reply.GetSeqId())
+		fmt.Println(result)
 	}
 }

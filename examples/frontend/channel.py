@@ -17,6 +17,7 @@ def connect() -> grpc.Channel:
         ("grpc.http2.ping_timeout_ms", 3_000),
         ("grpc.http2.max_pings_without_data", 0),
         ("grpc.max_reconnect_backoff_ms", 1_000),
+        ("grpc.per_rpc_retry_buffer_size", 8 << 20),
     ]
     target = "ipv4:" + os.environ["TIDEMARK_ENDPOINTS"]
     return grpc.secure_channel(target, grpc.composite_channel_credentials(trust, key), options)

@@ -4,17 +4,22 @@ package sdk
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 
+	"tidemark"
 	"tidemark/internal/testbed/localcluster"
+	"tidemark/internal/testbed/wait"
 )
 
 // stockPrograms returns the executables of examples/channels.
@@ -33,24 +38,43 @@ type appender struct {
 	sent, answered int
 }
 
-func (p *production) startAppenders() (all []*appender) {
-	p.write("tidemark.json", readFile(p.t, repository, "examples/frontend/tidemark.json"))
+func manualPolicy(t *testing.T) string {
+	return readFile(t, repository, "examples/frontend/tidemark.json")
+}
+
+func (p *production) writeChannelFiles(policy string) {
+	p.write("tidemark.json", policy)
 	p.write("timeline.proto", readFile(p.t, repository, "rpc/tidemarkv1/timeline.proto"))
 	p.write("hosts", fmt.Sprintf("%[1]s1 db.test\n%[1]s2 db.test\n%[1]s3 db.test\n", p.network))
+}
+
+func (p *production) startAppenders(policy string) (all []*appender) {
+	p.writeChannelFiles(policy)
 	for _, path := range stockPrograms(p.t) {
-		language := filepath.Base(path)
-		script := fmt.Sprintf("export NODES_DNS=db.test:7400; exec '%s' conv/%s", path, language)
-		all = append(all, &appender{talker: p.talkTo(language, script), language: language})
+		all = append(all, p.startAppender(path, "NODES_DNS=db.test:7400"))
 	}
 	return all
+}
+
+func (p *production) startAppender(path, variables string) *appender {
+	language := filepath.Base(path)
+	return &appender{talker: p.talkTo(language, fmt.Sprintf("export %s; exec '%s'", variables, path)), language: language}
 }
 
 func (a *appender) send(t *testing.T, n int) {
 	for range n {
 		a.sent++
-		_, err := fmt.Fprintln(a, "id", a.sent)
+		_, err := fmt.Fprintf(a, "append conv/%s id%d\n", a.language, a.sent)
 		must(t, err)
 	}
+}
+
+// sync makes a local read of timelines, each with a space before it, and checks how many have messages.
+func (a *appender) sync(t *testing.T, timelines string, want int) {
+	t.Helper()
+	_, err := fmt.Fprintln(a, "sync"+timelines)
+	must(t, err)
+	a.prints(t, fmt.Sprint(want))
 }
 
 // await waits for the next n SeqIds. A lost or doubled message would shift them.
@@ -68,7 +92,7 @@ func TestChannelOfTheManual(t *testing.T) {
 	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGSTOP} {
 		t.Run(signal.String(), func(t *testing.T) {
 			p := startProduction(t)
-			appenders := p.startAppenders()
+			appenders := p.startAppenders(manualPolicy(t))
 			for _, a := range appenders {
 				a.send(t, 10)
 				a.await(t, 10)
@@ -89,29 +113,96 @@ func TestChannelOfTheManual(t *testing.T) {
 	}
 }
 
-// The retries would hide a health check that does nothing, so this test counts the calls of a node that is not ready.
-func TestChannelOfTheManualAvoidsADrainedNode(t *testing.T) {
-	p := startProduction(t)
+// drainFollower drains a node, and returns a function that describes how many calls of a method that node has had.
+func (p *production) drainFollower() (calls func(method string) string) {
 	leader := p.leader()
 	drained := productionNodes[slices.IndexFunc(productionNodes, func(id string) bool { return id != leader })]
-	must(t, eventually(func() error {
+	must(p.t, eventually(func() error {
 		return p.shell("tidemark member drain " + drained + " --config deployment/admin.yaml").Run()
 	}))
 	p.awaitNotServing(drained) // The node announces it a moment after it has heard of it.
-	counter := regexp.MustCompile(`tidemark_rpc_calls_total\{.*method="[\w./]*Append".*`)
-	appends := func() []string {
-		_, page, err := localcluster.Get(t.Context(), p.credentials.HTTPClient(nil), p.host(drained)+":7402", "/metrics")
-		must(t, err)
-		return counter.FindAllString(string(page), -1)
+	return func(method string) string {
+		counter := regexp.MustCompile(`tidemark_rpc_calls_total\{.*method="[\w./]*` + method + `".*`)
+		_, page, err := localcluster.Get(p.t.Context(), p.credentials.HTTPClient(nil), p.host(drained)+":7402", "/metrics")
+		must(p.t, err)
+		return strings.Join(counter.FindAllString(string(page), -1), " ")
 	}
-	for _, a := range p.startAppenders() {
-		before := appends()
+}
+
+// The retries would hide a health check that does nothing, so this test counts the calls of a node that is not ready.
+func TestChannelOfTheManualAvoidsADrainedNode(t *testing.T) {
+	p := startProduction(t)
+	calls := p.drainFollower()
+	for _, a := range p.startAppenders(manualPolicy(t)) {
+		before := calls("Append")
 		a.send(t, 6)
 		a.await(t, 6)
 		// The manual says that Node's library has no health check. It also shows that the counter counts.
-		if avoided := slices.Equal(before, appends()); avoided != (a.language != "node") {
-			t.Errorf("%s has avoided the node: %v; its calls were %q, and are %q", a.language, avoided, before, appends())
+		if after := calls("Append"); (before == after) != (a.language != "node") {
+			t.Errorf("the calls of %s at the node were %q, and are %q", a.language, before, after)
 		}
+	}
+}
+
+// The largest Sync is beyond the default retry buffer of each library. Without the health check, a drained node
+// refuses some calls.
+func TestChannelOfTheManualRetriesLargeCalls(t *testing.T) {
+	p := startProduction(t)
+	calls := p.drainFollower()
+	var timelines strings.Builder
+	for i := range tidemark.MaxSyncPositions {
+		fmt.Fprintf(&timelines, " conv/%0*d", tidemark.MaxTimelineIDBytes-len("conv/"), i)
+	}
+	for _, a := range p.startAppenders(regexp.MustCompile(`"healthCheckConfig".*`).ReplaceAllString(manualPolicy(t), "")) {
+		before := calls("Sync")
+		wait.Until(t, patience, "the drained node has refused a call of "+a.language, func() bool {
+			a.sync(t, timelines.String(), 0)
+			return calls("Sync") != before
+		})
+	}
+}
+
+func TestChannelOfTheManualReadsWithoutAMajority(t *testing.T) {
+	p := startProduction(t)
+	appenders := p.startAppenders(manualPolicy(t))
+	for _, a := range appenders {
+		a.send(t, 1)
+		a.await(t, 1)
+	}
+	survivor := p.leader() // It has applied all appends.
+	for id, node := range p.nodes {
+		if id != survivor {
+			must(t, node.Kill())
+		}
+	}
+	p.awaitNotServing(survivor)
+	for _, a := range slices.Concat(appenders, p.startAppenders(manualPolicy(t))) {
+		a.sync(t, " conv/"+a.language, 1)
+	}
+}
+
+// gRPC's own pauses grow by 60 %, so its sixth is about 10 seconds.
+func TestChannelOfTheManualReconnectsSoon(t *testing.T) {
+	p := startProduction(t)
+	p.writeChannelFiles(manualPolicy(t))
+	var listening sync.WaitGroup
+	defer listening.Wait()
+	for _, path := range stockPrograms(t) {
+		down, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.ParseIP(p.host("n4"))})
+		must(t, err)
+		p.startAppender(path, fmt.Sprintf("NODES_DNS=%[1]s TIDEMARK_ENDPOINTS=%[1]s", down.Addr())).send(t, 1)
+		listening.Go(func() {
+			defer down.Close()
+			for attempt, limit := 1, patience; attempt <= 7; attempt, limit = attempt+1, 6*time.Second {
+				_ = down.SetDeadline(time.Now().Add(limit)) // Accept reports a broken listener.
+				conn, err := down.Accept()
+				if err != nil {
+					t.Errorf("attempt %d of %s: %v", attempt, filepath.Base(path), err)
+					return
+				}
+				conn.Close()
+			}
+		})
 	}
 }
 

@@ -28,7 +28,7 @@ var settings = map[string][]string{
 	"docs/operate/servers.md":     {"30 seconds"},
 	"docs/operate/sizing.md":      {"1,000 such messages a second", "2 MB a second", "20 Mbit/s"},
 	"docs/reference/calls.md":     {"30 seconds"},
-	"docs/reference/clients.md":   {"2 seconds", "5 seconds", "7 seconds", "30 s"},
+	"docs/reference/clients.md":   {"2 seconds", "5 seconds", "7 seconds", "30 s", "5 ms"},
 	"docs/reference/gateway.md":   {"7 seconds", "10 seconds", "30 seconds"},
 	"docs/reference/hooks.md":     {"250 ms"},
 	"docs/reference/http.md":      {"2 seconds", "5 seconds", "10 seconds"},
