@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc/peer"
@@ -83,6 +84,7 @@ func appendTimelines(names []string, request any) []string {
 }
 
 func appendEach[T ofTimeline](names []string, items []T) []string {
+	names = slices.Grow(names, len(items))
 	for _, item := range items {
 		names = append(names, item.GetTimeline())
 	}

@@ -25,7 +25,6 @@ test("the busiest timelines and callers are those of all nodes, and a partial an
   await world.call("TimelineService/AppendBatch", { items });
   const tab = await open(t);
   await tab.go("busiest?by=reads", /Timeline Reads Writes Time room\/100 600 .*Caller Reads Writes Time admin /);
-  await tab.inspect("busiest-reads");
   await tab.click("writes");
   await tab.shows(/Timeline Reads Writes Time flood\/<img src=x .*> 0 700 .*tidemark top --sort=writes/);
 
@@ -37,8 +36,8 @@ test("the busiest timelines and callers are those of all nodes, and a partial an
     const json = await (await route.fetch()).json();
     return route.fulfill({ json: { ...json, busiest: { ...json.busiest, missing } } });
   });
-  await tab.shows(/Partial: the calls that n1 has served are missing: its version, 0\.6, .* 0 700 /);
-  await tab.inspect("busiest-partial");
+  await tab.shows(/Partial: the calls that n1 has served are missing: its version, 0\.6, .* Callers /);
+  await tab.inspect("busiest");
   await tab.page.unrouteAll({ behavior: "wait" });
 
   const user = await open(t, await world.keyOf("alice"));

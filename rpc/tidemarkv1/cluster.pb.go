@@ -916,8 +916,9 @@ func (x *StatusResponse) GetBusiest() *Busiest {
 	return nil
 }
 
-// Busiest is the load of the calls that have ended in the last 60 to 70 seconds. A forwarded call counts once. The
-// figures of a name are never too high. Among thousands of names, those of a quiet one can be too low.
+// Busiest is the load of the calls that have ended in the last 60 to 70 seconds. A forwarded call counts once. Among
+// hundreds of names, the figures of a quiet one can be too low. Above 5,000 items a second, a node samples the
+// timelines of large calls.
 type Busiest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The timelines that are among the first by reads, by writes or by time. The most time comes first.

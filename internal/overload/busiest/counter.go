@@ -3,6 +3,7 @@
 package busiest
 
 import (
+	"math/rand/v2"
 	"strings"
 	"sync"
 	"time"
@@ -14,6 +15,10 @@ const (
 	// The counts cover the present period and the whole minute before it.
 	periodLength = 10 * time.Second
 	periods      = int64(time.Minute/periodLength) + 1
+
+	// After exactItems items in a period, a call of manyItems counts one in stride of its timelines, stride times. An
+	// append among many costs so little that counting each one would take about 2 % of a node's CPU time.
+	exactItems, manyItems, stride = 50_000, 16, 8
 )
 
 // Call is what one call has done, or several appends of a stream. A timeline stands once for each item that names it.
@@ -67,11 +72,15 @@ func (c *Counter) Count(call Call) {
 }
 
 func (p *period) addTimelines(counts *sketch, names []string, share uint64) {
-	for _, name := range names {
-		if name != "" && len(name) <= tidemark.MaxTimelineIDBytes {
+	first, step := 0, 1
+	if len(names) >= manyItems && p.total.Reads+p.total.Writes > exactItems {
+		first, step = rand.IntN(stride), stride
+	}
+	for i := first; i < len(names); i += step {
+		if name := names[i]; name != "" && len(name) <= tidemark.MaxTimelineIDBytes {
 			k := keyOf(name)
-			counts.add(k, 1)
-			p.timelines.time.add(k, share)
+			counts.add(k, uint64(step))
+			p.timelines.time.add(k, uint64(step)*share)
 		}
 	}
 }
@@ -91,8 +100,9 @@ func (c *Counter) present() *period {
 	return p
 }
 
-// Report returns the load of the last 60 to 70 seconds. The total is exact. The load of a name is never too high. It
-// is too low if the name had to make room for others, which takes about a thousand of them within ten seconds.
+// Report returns the load of the last 60 to 70 seconds. The total is exact. The load of a name is too low if the
+// name had to make room for others, which takes hundreds of them within ten seconds. Beyond exactItems, that of a
+// timeline is an estimate.
 func (c *Counter) Report() Report {
 	r := NewReport()
 	for i := range c.ring {

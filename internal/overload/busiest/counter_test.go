@@ -76,6 +76,26 @@ func TestBusyNamesStandOutOfACrowd(t *testing.T) {
 	}
 }
 
+// The busy timeline has the same places in each call, which a sample without a random start would miss or overrate.
+func TestSamplesOfLargeCalls(t *testing.T) {
+	c, names := NewCounter(), rooms(64)
+	for i := 0; i < len(names); i += stride {
+		names[i] = "busy"
+	}
+	const calls = 40_000
+	for range calls {
+		c.Count(Call{Caller: "ann", Written: names, Took: 64})
+	}
+	r := c.Report()
+	busy := r.Timelines["busy"] // a tenth is more than seven standard deviations
+	if busy.Writes < 8*calls*0.9 || busy.Writes > 8*calls*1.1 || uint64(busy.Time) != busy.Writes {
+		t.Errorf("the timeline has %v; want about %d writes and nanoseconds", busy, 8*calls)
+	}
+	if r.Total.Writes != 64*calls || r.Callers["ann"] != r.Total {
+		t.Errorf("the total is %v, and the caller has %v", r.Total, r.Callers["ann"])
+	}
+}
+
 func TestNamesOfRefusedCalls(t *testing.T) {
 	c := NewCounter()
 	c.Count(Call{Caller: "ann", Read: []string{"", strings.Repeat("x", tidemark.MaxTimelineIDBytes+1), "a\xff"}})

@@ -50,6 +50,7 @@ type timelineDocument struct {
 	Bytes          uint64            `json:"bytes,string"`
 	CreatedAt      time.Time         `json:"created_at"`
 	LastServerTime time.Time         `json:"last_server_time"`
+	ActiveAt       time.Time         `json:"active_at,omitzero"`
 	Digest         string            `json:"digest"`
 	Attributes     map[string]string `json:"attributes,omitempty"`
 }
@@ -58,7 +59,7 @@ func timelineDocumentOf(t client.Timeline) timelineDocument {
 	return timelineDocument{
 		Timeline: string(t.ID), FirstSeqID: uint64(t.First), LastSeqID: uint64(t.Last),
 		Count: t.Count, Bytes: t.Bytes, Attributes: t.Attributes,
-		CreatedAt: t.CreatedTime, LastServerTime: t.LastTime, Digest: t.Digest.String(),
+		CreatedAt: t.CreatedTime, LastServerTime: t.LastTime, ActiveAt: t.ActiveTime, Digest: t.Digest.String(),
 	}
 }
 
