@@ -95,6 +95,7 @@ var commandRanges = []commandRange{
 	{"tags NAME --tag a" + local, "max-staleness", durations, "", ""},
 	{"timelines" + local, "max-staleness", durations, "", ""},
 	{"timelines --sort bytes", "top", ends{"0", "1", "1000", "1001"}, "", ""},
+	{"top", "limit", ends{"0", "1", "500", "501"}, "", ""},
 	{"trim NAME", "first", seqIDs, "", "limit is 1 to 2"},
 	{"trim NAME", "keep", unsigned, "", ""},
 	{"unread bob" + local, "max-staleness", durations, "", ""},
