@@ -42,7 +42,7 @@ sdk-python-gate: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
 
 # The tests of the release against a cluster are a program that must keep working.
 sdk-python-package: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
-	cd sdk/python && scripts/check-package.sh && .venv/bin/pytest -q scenarios/test_cluster.py scenarios/test_messenger.py
+	cd sdk/python && scripts/check-package.sh && .venv/bin/pytest -q scenarios/test_*.py
 	cd sdk/python && .venv/bin/pytest -q -c pyproject.toml $(SDK_RELEASED)/sdk/python/scenarios/test_cluster.py
 
 # python-drivers writes the two drivers into the directory $1, for the SDK whose source is in $2.

@@ -10,4 +10,12 @@ for file in ../../rpc/tidemarkv1/*.proto; do
 done
 rm "$protos/gateway.proto" "$protos/http.proto"
 buf generate "$protos"
+# src/times.ts has the conversions of times.
+for file in src/generated/*.ts; do
+	sed -E '/^function (to|from)Timestamp\(/,/^}/{
+		s|^function ([a-zA-Z]+).*|import { \1 } from "../times.js";|p
+		d
+	}' "$file" >"$protos/code"
+	cp "$protos/code" "$file"
+done
 buf build "$protos" --exclude-source-info --output -#format=json | node scripts/generate-schema.js >src/generated/schema.ts

@@ -13,10 +13,12 @@ const checker = program.getTypeChecker();
 const isOwn = (symbol) => symbol.declarations?.some((node) => !node.getSourceFile().fileName.includes("node_modules"));
 const isOptional = (symbol) => Boolean(symbol.flags & ts.SymbolFlags.Optional);
 // Loose<T> is a union with T, so a parameter of that type takes all that it took as T. So does T & Tagged, which
-// adds an optional field. So do T & AsReader, and the marks of ack with their optional mainRead.
+// adds an optional field. So do T & AsReader, and the marks of ack with their optional mainRead. So does a
+// union with RevisionById.
 const textOf = (type) =>
   checker
     .typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation)
+    .replace(/ \| RevisionById\b/, "")
     .replace(/\bLoose<(\w+)>/g, "$1")
     .replace(/\((\w+) & AsReader\)| & AsReader\b/, "$1")
     .replace(/ mainRead\?: [^;]+;/, "")

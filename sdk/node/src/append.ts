@@ -66,7 +66,7 @@ export function encode(draft: Loose<Draft>): pb.FramedAppend {
     attributes: Object.entries(attributesOf(draft))
       .map(([key, value]) => ({ key: utf8("attributes", key), value: utf8(`attributes.${key}`, value) }))
       .sort((a, b) => a.key.compare(b.key)),
-    clientTime: clientTime && nanoseconds("clientTime", clientTime, 1970),
+    clientTime: clientTime && nanoseconds("clientTime", clientTime, 1678),
     expectedLastSeqId: toCount("expectedLastSeqId", draft.expectedLastSeqId),
     payload: toPayload(draft.payload),
     fanOutRecipients: draft.fanOut ?? undefined,
@@ -91,7 +91,6 @@ export function encode(draft: Loose<Draft>): pb.FramedAppend {
 }
 
 function nanoseconds(field: string, time: Date, firstYear: number): bigint {
-  // The generated code encodes a time before 1970 with negative nanoseconds, which nodes refuse.
   const year = time.getUTCFullYear();
   if (!(year >= firstYear && year <= 2261)) throw invalid(field, `must have a year from ${firstYear} to 2261`);
   return BigInt(time.getTime()) * 1_000_000n;

@@ -4,6 +4,7 @@ import { types } from "node:util";
 import type { Appended, Draft } from "./append.js";
 import * as is from "./checks.js";
 import type { Client } from "./client.js";
+import type { Edit } from "./convert.js";
 import { invalid } from "./failure.js";
 import type { After } from "./follow.js";
 import { messages } from "./generated/schema.js";
@@ -62,6 +63,13 @@ const selection: is.Fields<api.MessageSelection> = {
   reverse: is.flag,
   end: is.count,
   endTime: is.date,
+  startId: is.name,
+  endId: is.name,
+  startClientTime: is.date,
+  endClientTime: is.date,
+  excludeStart: is.flag,
+  excludeEnd: is.flag,
+  withoutRedacted: is.flag,
   messagesOnly: is.flag,
   // A node would take an empty one for no condition.
   sender: is.name,
@@ -80,6 +88,7 @@ export const messagesOptions = options<api.MessagesOptions>({ ...forPages, ...se
 export const readPageOptions = options<api.ReadPageOptions>({
   ...forRead,
   ...selection,
+  around: is.name,
   limit: is.number,
   maxBytes: is.number,
   withSummaries: is.flag,
@@ -204,19 +213,22 @@ export const draft = is.shape<Draft>(
   ["timeline", "payload"],
 );
 
-const ofRevision: is.Fields<api.Revision> = {
+type AnyRevision = api.Revision & api.RevisionById;
+
+const ofRevision: is.Fields<AnyRevision> = {
   timeline: is.text,
   seqId: is.count,
+  targetMessageId: is.name,
   sender: is.text,
   messageId: is.text,
   expectedRevision: is.count,
 };
 
-export const redaction = is.shape<api.Revision>("a redaction", ofRevision, ["timeline", "seqId"]);
-export const edit = is.shape<Parameters<Client["edit"]>[0]>(
+export const redaction = is.shape<AnyRevision>("a redaction", ofRevision, ["timeline"]);
+export const edit = is.shape<AnyRevision & Edit>(
   "an edit",
   { ...ofRevision, ...ofContent, removeAttributes: names, replace: is.flag },
-  ["timeline", "seqId"],
+  ["timeline"],
 );
 
 export const reaction = is.shape<api.Reaction>(

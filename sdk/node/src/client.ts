@@ -27,6 +27,7 @@ import type {
   ReadOptions,
   ReadPageOptions,
   Revision,
+  RevisionById,
   SearchOptions,
   StreamOptions,
   SyncDialogsOptions,
@@ -273,16 +274,13 @@ export class Client {
    * Changes what it names, or with `replace` the whole content. An empty payload, type or array of tags clears that
    * part. Other attributes than the named ones stay.
    */
-  async edit(
-    edit: Loose<Revision & Edit>,
-    options?: CallOptions,
-  ): Promise<pb.ReviseResponse> {
+  async edit(edit: Loose<(Revision | RevisionById) & Edit>, options?: CallOptions): Promise<pb.ReviseResponse> {
     shapes.edit("", edit);
     return this.#write("revise", { ...revisionOf(edit), content: contentOf(edit) }, options);
   }
 
   /** Removes the content of a message for good. */
-  async redact(message: Loose<Revision>, options?: CallOptions): Promise<pb.ReviseResponse> {
+  async redact(message: Loose<Revision | RevisionById>, options?: CallOptions): Promise<pb.ReviseResponse> {
     shapes.redaction("", message);
     return this.#write("revise", { ...revisionOf(message), redact: true }, options);
   }

@@ -2,10 +2,11 @@
 
 import { type Draft, encode, toRequest } from "./append.js";
 import * as shapes from "./arguments.js";
+import { isGiven } from "./checks.js";
 import { invalid } from "./failure.js";
 import { newMessageId } from "./ids.js";
 import type { Request } from "./methods.js";
-import type { Join, Reaction, Revision } from "./options.js";
+import type { Join, Reaction, Revision, RevisionById } from "./options.js";
 import * as pb from "./pb.js";
 import { attributesOf, type Tagged, tagsKey } from "./tags.js";
 import { type Loose, toCount, toPayload } from "./values.js";
@@ -42,11 +43,13 @@ export function contentOf(edit: Loose<Edit>): pb.RevisedContent {
   return content;
 }
 
-export function revisionOf(revision: Loose<Revision>): Request<"revise"> {
-  const { timeline, seqId, sender, messageId, expectedRevision } = revision;
+export function revisionOf(revision: Loose<Partial<Revision & RevisionById>>): Request<"revise"> {
+  const { timeline, seqId, targetMessageId, sender, messageId, expectedRevision } = revision;
+  if (isGiven(seqId) === isGiven(targetMessageId)) throw invalid("seqId", "or else targetMessageId must be given");
   return {
     timeline,
-    seqId: toCount("seqId", seqId),
+    seqId: toCount("seqId", seqId ?? undefined),
+    targetMessageId,
     sender,
     messageId: messageId ?? newMessageId(),
     expectedRevision: toCount("expectedRevision", expectedRevision),

@@ -55,12 +55,26 @@ export interface MessageSelection {
   start?: Count;
   /** Begins at this server time, in place of `start`. */
   startTime?: Date;
+  /** Begins with the message that has this id, in place of `start`. */
+  startId?: string;
   /** Goes from new to old. */
   reverse?: boolean;
   /** The last SeqId that the read may reach in its direction, included. */
   end?: Count;
   /** Ends at this server time, included, in place of `end`. */
   endTime?: Date;
+  /** Ends with the message that has this id, in place of `end`. */
+  endId?: string;
+  /** Only the messages with this client time or a later one; with `reverse`, an earlier one. */
+  startClientTime?: Date;
+  /** Only the messages with this client time or an earlier one; with `reverse`, a later one. */
+  endClientTime?: Date;
+  /** Leaves out what lies on `startTime`, `startId` or `startClientTime`. It never affects `start`. */
+  excludeStart?: boolean;
+  /** Leaves out what lies on `endTime`, `endId` or `endClientTime`. It never affects `end`. */
+  excludeEnd?: boolean;
+  /** Leaves out the messages that were redacted. */
+  withoutRedacted?: boolean;
   /** Only the messages that a screen draws, without the entries of edits, reactions, recalls and expiries. */
   messagesOnly?: boolean;
   /** Only the entries of this user. "ann" includes "ann#phone". */
@@ -90,6 +104,8 @@ export interface MessagesOptions extends PageOptions, MessageSelection {
 }
 
 export interface ReadPageOptions extends ReadOptions, MessageSelection {
+  /** Returns the page around the message that has this id. It does not go with a start, an end or `reverse`. */
+  around?: string;
   /** The messages of the page: at most 1,000, and 100 by default. */
   limit?: number;
   /** The size of the page: at most 4 MiB, and 2 MiB by default. */
@@ -228,6 +244,11 @@ export interface Revision {
   /** The id of the revision, by default a new one. */
   messageId?: string;
   expectedRevision?: Count;
+}
+
+/** Names a message by its id, in place of its SeqId. */
+export interface RevisionById extends Omit<Revision, "seqId"> {
+  targetMessageId: string;
 }
 
 /** What stays after a trim. */

@@ -1,30 +1,61 @@
 // Reads the messages of a timeline, as one page or page by page.
 
+import { isGiven } from "./checks.js";
 import { invalid } from "./failure.js";
 import type { Request } from "./methods.js";
 import type { MessagesOptions, ReadPageOptions, MessageSelection } from "./options.js";
 import * as pb from "./pb.js";
+import { EndOfMillisecond } from "./times.js";
 import { type Loose, positive, toCount } from "./values.js";
 
 /** Sends one request. With a position, the reply shows at least as much, whatever the caller's consistency is. */
 type Fetch = (request: Request<"read">, position?: Uint8Array) => Promise<pb.ReadResponse>;
 
-/** Returns where the read begins. */
-function startOf({ start, startTime, reverse }: Loose<MessageSelection>): Request<"read"> {
-  const fromSeqId = toCount("start", start ?? undefined);
-  if (startTime && fromSeqId !== undefined) throw invalid("startTime", "must not be given together with start");
-  if (startTime) return { fromTime: startTime };
-  return reverse && fromSeqId === undefined ? { newest: true } : { fromSeqId };
+/** Throws unless at most one of the options is given. */
+function atMostOne(options: Record<string, unknown>): void {
+  const [first, second] = Object.keys(options).filter((name) => isGiven(options[name]));
+  if (second) throw invalid(second, `must not be given together with ${first}`);
 }
 
-/** Returns what all pages of the read have in common. */
+/** Returns where the read begins. */
+function startOf({ start, startTime, startId, around, reverse }: Loose<ReadPageOptions>): Request<"read"> {
+  atMostOne({ start, startTime, startId, around });
+  if (reverse && ![start, startTime, startId, around].some(isGiven)) return { newest: true };
+  const fromSeqId = toCount("start", start ?? undefined);
+  return { fromSeqId, fromTime: startTime, fromMessageId: startId, aroundMessageId: around };
+}
+
+/** Returns what all pages of the read have in common. It copies what the caller could change between pages. */
 function requestOf(timeline: string, options: Loose<MessageSelection>): Request<"read"> {
-  const { reader, messagesOnly, sender, tags, withoutReactions, withoutReplies, withoutExpired, endTime } = options;
-  const toSeqId = toCount("end", options.end ?? undefined);
-  if (endTime && toSeqId !== undefined) throw invalid("endTime", "must not be given together with end");
-  const direction = options.reverse ? pb.Direction.DIRECTION_BACKWARD : pb.Direction.DIRECTION_FORWARD;
-  const filters = { messagesOnly, sender, tags: tags?.slice(), withoutReactions, withoutReplies, withoutExpired };
-  return { timeline, reader, direction, toSeqId, toTime: endTime && new Date(endTime), ...filters };
+  const { reader, messagesOnly, sender, tags, withoutReactions, withoutReplies, withoutExpired } = options;
+  const { end, endTime, endId, startClientTime, endClientTime } = options;
+  atMostOne({ end, endTime, endId });
+  return {
+    ...{ timeline, reader, messagesOnly, sender, withoutReactions, withoutReplies, withoutExpired },
+    tags: tags?.slice(),
+    withoutRedacted: options.withoutRedacted,
+    direction: options.reverse ? pb.Direction.DIRECTION_BACKWARD : pb.Direction.DIRECTION_FORWARD,
+    toSeqId: toCount("end", end ?? undefined),
+    toTime: endTime && new Date(endTime),
+    toMessageId: endId,
+    fromClientTime: startClientTime && new Date(startClientTime),
+    toClientTime: endClientTime && new Date(endClientTime),
+    excludeFrom: options.excludeStart,
+    excludeTo: options.excludeEnd,
+  };
+}
+
+/** Makes each bound include or exclude its whole millisecond, so that the Date of a message selects that message. */
+export function coverMilliseconds(request: pb.ReadRequest): void {
+  const { newest, beforeSeqId, direction, excludeFrom, excludeTo } = request;
+  const backward = Boolean(newest || beforeSeqId) || direction === pb.Direction.DIRECTION_BACKWARD;
+  for (const [fromField, toField] of [["fromTime", "toTime"], ["fromClientTime", "toClientTime"]] as const) {
+    const [from, to] = [request[fromField], request[toField]];
+    // Such a range is empty, and its two edges would lie in the wrong order.
+    if (excludeFrom && excludeTo && from?.getTime() === to?.getTime()) continue;
+    if (from && backward !== excludeFrom) request[fromField] = new EndOfMillisecond(from);
+    if (to && backward === excludeTo) request[toField] = new EndOfMillisecond(to);
+  }
 }
 
 /** A node says where to go on only if a page leaves entries out. This says it for every page that has more. */

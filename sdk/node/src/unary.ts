@@ -9,6 +9,7 @@ import type { Method, Reply, Request, Traits } from "./methods.js";
 import { classOf, isRepeatable, service, writes } from "./methods.js";
 import { Backoff, type Nodes, throwIfAborted } from "./nodes.js";
 import * as pb from "./pb.js";
+import { coverMilliseconds } from "./read.js";
 import { checkRequest } from "./requests.js";
 import type { Consistency, Session } from "./session.js";
 
@@ -38,6 +39,7 @@ function encode<M extends Method>(method: M, partial: Request<M>, consistency: p
   const codec = pb[name as keyof typeof pb] as pb.MessageFns<Traits>;
   const request = codec.fromPartial(partial as pb.DeepPartial<Traits>);
   if ("consistency" in request) request.consistency ??= consistency;
+  if (method === "read") coverMilliseconds(request as pb.ReadRequest);
   for (const append of appendsOf(method, request)) append.clientTime ??= clientTimeOf(append.messageId);
   return [request, Buffer.from(codec.encode(request).finish())];
 }

@@ -9,7 +9,16 @@ from ._follow import After, TailEvent
 from ._ids import new_message_id
 from ._messages import Summarized
 from ._nodes import Tls, Token
-from ._options import CallOptions, DialogListOptions, MessageListOptions, ReactionOptions, ReadOptions, SyncOptions
+from ._options import (
+    CallOptions,
+    DialogListOptions,
+    MessageListOptions,
+    PageOptions,
+    ReactionOptions,
+    ReadOptions,
+    ReviseOptions,
+    SyncOptions,
+)
 from ._salt import salted
 from ._session import Consistency
 from ._stream import AsyncStream
@@ -71,11 +80,13 @@ __all__ = [
     "NoLeaderError",
     "OutcomeUnknownError",
     "OverloadedError",
+    "PageOptions",
     "PermissionDeniedError",
     "ReactionOptions",
     "ReadOptions",
     "RecipientsConflictError",
     "RedactedError",
+    "ReviseOptions",
     "RevisionConflictError",
     "Role",
     "SequenceConflictError",

@@ -3,21 +3,30 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Literal, Self, Unpack
 
 from . import _follow
-from ._append import Appended, AppendOptions, encode, to_bytes, to_request
+from ._append import Appended, AppendOptions, encode, to_request
 from ._checks import check_message, checked, positive, unsigned
 from ._dialogs import Dialogs
 from ._expiry import expiry_request
 from ._failure import invalid
 from ._follow import After, TailEvent
 from ._ids import new_message_id
-from ._messages import Summarized, first_request, summarized, walk, with_next
+from ._messages import Bound, Summarized, first_request, page_request, summarized, walk, with_next
 from ._nodes import Tls, Token
-from ._options import CallOptions, MessageListOptions, ReactionOptions, ReadOptions, SyncOptions
+from ._options import (
+    CallOptions,
+    MessageListOptions,
+    PageOptions,
+    ReactionOptions,
+    ReadOptions,
+    ReviseOptions,
+    SyncOptions,
+)
 from ._pipeline import Pending, Pipeline
+from ._revise import content_of, revise_request
 from ._session import Consistency
 from ._stream import AsyncStream
 from ._sync import Have, sync_all, sync_request
@@ -120,19 +129,19 @@ class AsyncClient(Dialogs):
         self,
         timeline: str,
         *,
-        start: int | datetime | None = None,
+        start: Bound = None,
         reverse: bool = False,
         limit: int = 100,
         max_bytes: int | None = None,
         with_summaries: bool = False,
-        **options: Unpack[MessageListOptions],
+        **options: Unpack[PageOptions],
     ) -> pb.ReadResponse:
         """Returns one page of up to 1,000 messages, in rising order of SeqId. With `reverse` they are the newest ones.
 
         While the page `has_more`, repeat the call with its `next_seq_id` as `start`. A page that leaves entries out may
         end early, and even be empty.
         """
-        request = first_request(timeline, start, reverse, options)
+        request = page_request(timeline, start, reverse, options)
         request.limit = 100 if limit is None else unsigned("limit", int(positive("limit", limit)), 32)
         request.max_bytes = unsigned("max_bytes", max_bytes or 0, 32)
         request.with_summaries = bool(with_summaries)
@@ -143,13 +152,13 @@ class AsyncClient(Dialogs):
         self,
         timeline: str,
         *,
-        start: int | datetime | None = None,
+        start: Bound = None,
         reverse: bool = False,
         limit: int | None = None,
         page_size: int = 1000,
         **options: Unpack[MessageListOptions],
     ) -> AsyncStream[pb.Message]:
-        """Yields up to `limit` messages from a SeqId or a time on, by default all. `reverse` goes from new to old."""
+        """Yields up to `limit` messages from a SeqId, an id or a time on, or all. `reverse` goes from new to old."""
         request = first_request(timeline, start, reverse, options)
         return walk(request, limit, page_size, lambda: self._call(request, options), lambda page: page.messages)
 
@@ -158,7 +167,7 @@ class AsyncClient(Dialogs):
         self,
         timeline: str,
         *,
-        start: int | datetime | None = None,
+        start: Bound = None,
         reverse: bool = False,
         limit: int | None = None,
         page_size: int = 1000,
@@ -279,7 +288,7 @@ class AsyncClient(Dialogs):
     async def edit(
         self,
         timeline: str,
-        seq_id: int,
+        seq_id: int | None = None,
         payload: bytes | str | None = None,
         *,
         type: str | None = None,
@@ -290,42 +299,31 @@ class AsyncClient(Dialogs):
         sender: str = "",
         message_id: str | None = None,
         expected_revision: int | None = None,
-        **options: Unpack[CallOptions],
+        **options: Unpack[ReviseOptions],
     ) -> pb.ReviseResponse:
         """Changes what it names, or with `replace` the whole content. `message_id` is that of the revision.
 
         An empty payload, type or list of tags clears that part. Other attributes than the named ones stay.
         """
-        attributes, remove = retagged(attributes, tags), list(remove_attributes)
-        if payload is None and not replace and not remove and (type is not None or attributes):
-            remove = ["tidemark.none"]  # a cluster that cannot merge refuses this, and would else erase the payload
-        data = None if payload is None else to_bytes(payload)
-        content = pb.RevisedContent(
-            type=type, payload=data, attributes=attributes, remove_attributes=remove, replace=replace
-        )
-        request = pb.ReviseRequest(
-            timeline=timeline, seq_id=seq_id, sender=sender, content=content, expected_revision=expected_revision
-        )
-        return await self._revise(request, message_id, options)
+        content = content_of(payload, type, retagged(attributes, tags), list(remove_attributes), replace)
+        request = revise_request(timeline, seq_id, sender, message_id, options)
+        request.MergeFrom(pb.ReviseRequest(content=content, expected_revision=expected_revision))
+        reply: pb.ReviseResponse = await self._call(request, options)
+        return reply
 
     @checked
     async def redact(
         self,
         timeline: str,
-        seq_id: int,
+        seq_id: int | None = None,
         *,
         sender: str = "",
         message_id: str | None = None,
-        **options: Unpack[CallOptions],
+        **options: Unpack[ReviseOptions],
     ) -> pb.ReviseResponse:
         """Removes the content of a message for good."""
-        request = pb.ReviseRequest(timeline=timeline, seq_id=seq_id, sender=sender, redact=True)
-        return await self._revise(request, message_id, options)
-
-    async def _revise(
-        self, request: pb.ReviseRequest, message_id: str | None, options: CallOptions
-    ) -> pb.ReviseResponse:
-        request.message_id = new_message_id() if message_id is None else message_id
+        request = revise_request(timeline, seq_id, sender, message_id, options)
+        request.redact = True
         reply: pb.ReviseResponse = await self._call(request, options)
         return reply
 

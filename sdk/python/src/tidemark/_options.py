@@ -36,8 +36,16 @@ class DialogListOptions(ReadOptions, total=False):
 class MessageListOptions(ReadOptions, total=False):
     """The keyword arguments that select the messages of a timeline."""
 
-    # The last SeqId or server time that the read may reach in its direction, included.
-    end: int | datetime | None
+    # The last SeqId, message id or server time that the read may reach in its direction.
+    end: int | str | datetime | None
+    # Only the messages whose client time lies between these two, in the direction of the read.
+    start_client_time: datetime | None
+    end_client_time: datetime | None
+    # They leave out what lies on that side's message id and times. A bound by SeqId is always included.
+    exclude_start: bool
+    exclude_end: bool
+    # Leaves out the messages that were redacted.
+    without_redacted: bool
     # Only the messages that a screen draws, without the entries of edits, reactions, recalls and expiries.
     messages_only: bool
     # Only the entries of this user. "ann" includes "ann#phone".
@@ -51,6 +59,20 @@ class MessageListOptions(ReadOptions, total=False):
     # A user, or user#device. In a conversation, the read gets what that user's own token would get.
     # Nothing before its floor comes. Summaries have its user's reactions and read marks, or else the caller's.
     reader: str
+
+
+class PageOptions(MessageListOptions, total=False):
+    """The keyword arguments of one page of a timeline."""
+
+    # Returns the page around the message that has this id. It does not go with `start`, `end` or `reverse`.
+    around: str | None
+
+
+class ReviseOptions(CallOptions, total=False):
+    """The keyword arguments of an edit or a redaction."""
+
+    # The id of the message to revise, in place of its SeqId.
+    target_message_id: str | None
 
 
 class SyncOptions(ReadOptions, total=False):

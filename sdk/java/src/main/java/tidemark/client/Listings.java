@@ -45,6 +45,9 @@ final class Listings {
   }
 
   static <T> Pages.Page<T> read(TidemarkClient client, ReadRequest request, Function<ReadResponse, List<T>> items) {
+    if (request.hasAroundMessageId()) {
+      throw Failures.invalid("around_message_id", "asks for one page: call read");
+    }
     ReadResponse page = page(client, request);
     List<T> messages = new ArrayList<>(items.apply(page));
     var next = request.toBuilder().clearAck().setConsistency(Positions.at(page.getPosition()));
