@@ -17,9 +17,12 @@ export const Badge = (p: { tone?: Tone; children: Children }) =>
 export const Note = (p: { tone?: Tone; children: Children }) =>
   <p class={`note ${p.tone ?? ""}`} role={p.tone === "bad" ? "alert" : "status"}>{p.children}</p>;
 
-/** Times are in UTC, as in the logs. */
-export const Time = ({ of }: { of?: string }) =>
-  of ? <time dateTime={of} title={of}>{of.slice(0, 19).replace("T", " ")} UTC</time> : <>–</>;
+/** Times are in UTC, as in the logs. With `millis`, the time of a message selects it, also on the command line. */
+export function Time({ of, millis }: { of?: string; millis?: boolean }) {
+  if (!of) return <>–</>;
+  const text = new Date(of).toISOString().slice(0, millis ? 23 : 19).replace("T", " ");
+  return <time dateTime={of} title={of}>{text} UTC</time>;
+}
 
 export const TimelineLink = ({ id }: { id: string }) => <a href={href("timeline", { id })}>{id}</a>;
 

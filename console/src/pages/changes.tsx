@@ -71,7 +71,8 @@ export function Changes({ params: { prefix } }: { params: Params }) {
               <Table name="Changes" rows={changes} id={(c) => c.position} empty="No change yet." columns={{
                 Timeline: (c) => <TimelineLink id={c.timeline} />,
                 Change: whatOf,
-                Time: (c) => (c.appended ?? c.changed_at) && <Time of={c.appended?.server_time ?? c.changed_at} />,
+                Time: (c) => (c.appended ?? c.changed_at)
+                  && <Time of={c.appended?.server_time ?? c.changed_at} millis />,
                 Sender: (c) => c.appended?.sender ?? c.actor,
                 Content: (c) => c.appended && <Content of={c.appended} shown={shown} />,
               }} />

@@ -46,7 +46,7 @@ function Refused({ hook }: { hook: Hook }) {
       <Show of={page}>
         {({ messages }) => (
           <Table name="Refused events" rows={messages.toReversed()} id={(m) => m.seq_id} columns={{
-            Refused: (m) => <Time of={m.server_time} />,
+            Refused: (m) => <Time of={m.server_time} millis />,
             Type: (m) => m.type,
             Answer: (m) => (shown ? <div class="payload">{m.attributes.answer}</div> : masked),
             Event: (m) => (shown ? <code class="payload">{textOf(m.payload)}</code> : masked),

@@ -111,8 +111,8 @@ function Explained({ timeline, seq, id, user }: Params) {
                 Timeline: <TimelineLink id={m.timeline} />, SeqId: m.seq_id, "Message id": m.message_id,
                 Sender: m.sender, Type: m.type,
                 Content: shown ? <Revealed of={m} /> : <Content of={m} shown={false} />,
-                "Client time": m.client_time && <Time of={m.client_time} />,
-                "Server time": <Time of={m.server_time} />,
+                "Client time": m.client_time && <Time of={m.client_time} millis />,
+                "Server time": <Time of={m.server_time} millis />,
                 "Last revision": revision && (
                   <>
                     <MessageLink timeline={m.source?.timeline ?? m.timeline} seq={revision.seq_id} />

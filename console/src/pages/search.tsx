@@ -21,7 +21,7 @@ const Hits = ({ found, shown }: { found: SearchResponse; shown: boolean }) => (
     <Table name="Hits" rows={found.hits} empty="Nothing that you may read matches." columns={{
       Timeline: (hit) => <TimelineLink id={hit.timeline} />,
       SeqId: (hit) => hit.seq_id !== "0" && <MessageLink timeline={hit.timeline} seq={hit.seq_id} />,
-      Time: (hit) => <Time of={hit.server_time} />,
+      Time: (hit) => <Time of={hit.server_time} millis />,
       Sender: (hit) => hit.sender,
       Text: (hit) => shown || hit.seq_id === "0"
         ? <span class="payload">{hit.snippet.map(({ text, match }) => (match ? <mark>{text}</mark> : text))}</span>

@@ -51,7 +51,7 @@ function Messages({ params, page, head, shown }: { params: Params; page: ReadRes
       </div>
       <Table name="Messages" rows={page.messages.toReversed()} id={(m) => m.seq_id} columns={{
         SeqId: (m) => <MessageLink timeline={head.timeline} seq={m.seq_id} />,
-        Time: (m) => <Time of={m.server_time} />,
+        Time: (m) => <Time of={m.server_time} millis />,
         Sender: (m) => m.sender,
         Type: (m) => m.type,
         Content: (m) => <Content of={m} shown={shown} />,

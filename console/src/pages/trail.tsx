@@ -24,7 +24,7 @@ export function detailOf(m: Message): string {
 
 export const actColumns = {
   SeqId: (m: Message) => m.seq_id,
-  Time: (m: Message) => <Time of={m.server_time} />,
+  Time: (m: Message) => <Time of={m.server_time} millis />,
   Who: (m: Message) => <>{m.sender}<br /><small class="soft">{m.attributes.how} {m.attributes.from}</small></>,
   Act: (m: Message) => m.type,
   Outcome: ({ attributes: { outcome } }: Message) =>

@@ -16,14 +16,19 @@ type Until struct {
 	// Time, if not 0, is the server time of the state to restore. The state includes everything
 	// before the first log entry with a later time.
 	Time tidemark.Time
+	// Span extends Time, if that was shown without its last digits. The backups may end within it.
+	Span time.Duration
 	// UndoRemovals restores exactly that state. Otherwise a restore repeats the redactions, erasures and revocations
 	// that the files have after it.
 	UndoRemovals bool
 }
 
+// Precedes reports whether u is a time, and the state to restore ends before t.
+func (u Until) Precedes(t tidemark.Time) bool { return u.Time != 0 && t > u.Time+tidemark.Time(u.Span) }
+
 // before reports whether u is before the end of a backup.
 func (u Until) before(f *File) bool {
-	return u.Index > 0 && f.To > u.Index || u.Time != 0 && f.Time > u.Time
+	return u.Index > 0 && f.To > u.Index || u.Precedes(f.Time)
 }
 
 // after reports whether u is after the end of a backup.

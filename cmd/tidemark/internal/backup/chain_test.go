@@ -46,6 +46,8 @@ func TestChain(t *testing.T) {
 		{daily, Until{Time: 200e9}, "F2 b"},
 		{daily, Until{Time: 300e9}, "F2 b c"},
 		{daily, Until{Time: 300e9 + 1}, "stamped 1970-01-01T00:05:00Z"},
+		{daily, Until{Time: 300e9 - 1, Span: 999}, "F2 b c"},
+		{daily, Until{Time: 100e9 - 1, Span: 999}, "F1 a"},
 		{daily, Until{Time: 99e9}, "add an earlier one"},
 		{[]File{at("F1", 0, 100), at("F2", 0, 200)}, Until{}, "F2"},
 		{[]File{at("F1", 0, 100), at("F2", 0, 200)}, Until{Index: 150}, "none continues from index 100, where F1 ends; the next one is F2"},

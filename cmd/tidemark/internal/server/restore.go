@@ -221,7 +221,7 @@ func (b *backupReader) nextWanted(until backup.Until, applied uint64) (e raftlog
 	if until.Time != 0 && e.Kind == raftlog.EntryCommands {
 		at, err = fsm.TimeOf(e.Data)
 	}
-	if err == nil && ((until.Index > 0 && e.Index > until.Index) || (at != 0 && at > until.Time)) {
+	if err == nil && ((until.Index > 0 && e.Index > until.Index) || (at != 0 && until.Precedes(at))) {
 		held := e
 		b.beyond, err = &held, io.EOF
 	}

@@ -34,6 +34,7 @@ type pageDocument struct {
 	Messages        []messageDocument `json:"messages"`
 	HasMore         bool              `json:"has_more"`
 	NextSeqID       uint64            `json:"next_seq_id,omitempty,string"`
+	OlderSeqID      uint64            `json:"older_seq_id,omitempty,string"`
 	PreviousDigest  string            `json:"previous_digest"`
 	Timeline        timelineDocument  `json:"timeline"`
 	Position        []byte            `json:"position"`

@@ -3,8 +3,6 @@ package datacmd
 import (
 	"context"
 	"fmt"
-	"math"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,14 +15,11 @@ import (
 // readFlags select the messages to read.
 type readFlags struct {
 	ConsistencyFlags
-	from, before    uint64
-	after           uint64
-	newest          bool
-	fromTime        string
-	to              uint64
-	toTime, sender  string
+	bounds          rangeFlags
+	sender          string
 	messagesOnly    bool
-	backward, all   bool
+	withoutRedacted bool
+	all             bool
 	limit, maxBytes int
 	reader          string
 	delivered, read uint64
@@ -37,11 +32,16 @@ func readCommand(a *kit.App) *cobra.Command {
 		Use:   "read TIMELINE",
 		Short: "Read messages from a timeline",
 		Long: `Read one page of a timeline, or with --all everything from there on. A page is printed in order of
-SeqId, even if it was read backward. A table shows tags in brackets, and summaries in parentheses.`,
+SeqId, even if it was read backward. A table shows tags in brackets, and summaries in parentheses.
+
+A time is in RFC 3339, or is a date, which stands for that whole day in UTC. A time with milliseconds,
+as a table shows it, stands for that whole millisecond.`,
 		Example: `  tidemark read conv/42 --newest --limit 20
   tidemark read conv/42 --from 100 --all -o jsonl
   tidemark read conv/42 --before 100
   tidemark read conv/42 --from-time 2026-01-01T09:00:00Z --to-time 2026-01-01T17:00:00Z --sender ann
+  tidemark read conv/42 --around-message-id m17 --limit 20
+  tidemark read conv/42 --from-client-time 2026-01-01T09:00:00.250Z --exclude-from
   tidemark read conv/42 --tag thread/17
   tidemark read conv/42 --messages-only --without-replies --summaries --reader bob`,
 		Args: cobra.ExactArgs(1),
@@ -53,23 +53,17 @@ SeqId, even if it was read backward. A table shows tags in brackets, and summari
 			if f.all {
 				return readAll(cmd.Context(), a, tidemark.TimelineID(args[0]), options)
 			}
-			return readPage(cmd.Context(), a, tidemark.TimelineID(args[0]), options, f.readsBackward(cmd))
+			return readPage(cmd.Context(), a, tidemark.TimelineID(args[0]), options, f.bounds.readsBackward(cmd))
 		},
 	}
 	f.ConsistencyFlags.Register(cmd)
+	f.bounds.register(cmd)
 	f.tagged.register(cmd)
 	flags := cmd.Flags()
-	flags.Uint64Var(&f.from, "from", 1, "start with this `SeqId`")
-	flags.Uint64Var(&f.after, "after", 0, "start after this `SeqId`")
-	flags.Uint64Var(&f.before, "before", 0, "read backward, starting before this `SeqId`")
-	flags.BoolVar(&f.newest, "newest", false, "read backward, starting with the last message")
-	flags.StringVar(&f.fromTime, "from-time", "", "start at this server time, in `RFC3339`, or on this date in UTC")
-	flags.Uint64Var(&f.to, "to", 0, "end with this `SeqId`")
-	flags.StringVar(&f.toTime, "to-time", "", "end at this server time, in `RFC3339`, or with this whole date in UTC")
 	flags.StringVar(&f.sender, "sender", "", "read only the entries of this `user`, or of this user#device")
 	flags.BoolVar(&f.messagesOnly, "messages-only", false,
 		"leave out the entries of edits, reactions, recalls and expiries, as a backward read without --tag does")
-	flags.BoolVar(&f.backward, "backward", false, "read toward older messages")
+	flags.BoolVar(&f.withoutRedacted, "without-redacted", false, "leave out the messages that were redacted")
 	flags.BoolVar(&f.all, "all", false, "read to the end instead of one page")
 	flags.IntVar(&f.limit, "limit", tidemark.DefaultPageMessages, "maximum number of messages in a page, 1 to 1000")
 	flags.IntVar(&f.maxBytes, "max-bytes", tidemark.MaxPageBytes, "maximum size of a page in bytes")
@@ -77,9 +71,7 @@ SeqId, even if it was read backward. A table shows tags in brackets, and summari
 	flags.Uint64Var(&f.delivered, "ack-delivered", 0,
 		"also acknowledge that the reader has received everything up to this `SeqId`")
 	flags.Uint64Var(&f.read, "ack-read", 0, "also acknowledge that the reader has read everything up to this `SeqId`")
-	cmd.MarkFlagsMutuallyExclusive("from", "after", "before", "newest", "from-time")
-	cmd.MarkFlagsMutuallyExclusive("to", "to-time")
-	cmd.MarkFlagsMutuallyExclusive("after", "backward")
+	cmd.MarkFlagsMutuallyExclusive("all", "around-message-id")
 	cmd.MarkFlagsMutuallyExclusive("all", "limit")
 	return cmd
 }
@@ -89,33 +81,11 @@ func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 	if err != nil {
 		return nil, err
 	}
-	selected, err := f.selection(cmd)
+	options, err := f.bounds.options(cmd)
 	if err != nil {
 		return nil, err
 	}
-	options := append([]client.ReadOption{consistency, client.MaxBytes(f.maxBytes)}, selected...)
-	switch changed := cmd.Flags().Changed; {
-	case changed("before"):
-		options = append(options, client.Before(tidemark.SeqID(f.before)))
-	case changed("after"):
-		options = append(options, client.From(tidemark.SeqID(min(f.after, math.MaxUint64-1)+1)))
-	case f.newest:
-		options = append(options, client.Newest(0))
-	case f.fromTime != "":
-		at, err := time.Parse(time.DateOnly, f.fromTime)
-		if err != nil {
-			at, err = kit.ParseTime("--from-time", f.fromTime)
-		}
-		if err != nil {
-			return nil, err
-		}
-		options = append(options, client.FromTime(at))
-	default:
-		options = append(options, client.From(tidemark.SeqID(f.from)))
-	}
-	if f.backward {
-		options = append(options, client.Backward())
-	}
+	options = append(append(options, consistency, client.MaxBytes(f.maxBytes)), f.filters(cmd)...)
 	if !f.all {
 		if f.limit < 1 || f.limit > tidemark.MaxPageMessages {
 			return nil, exit.Usagef("--limit must be 1 to %d; it is %d (--all reads everything)",
@@ -137,8 +107,8 @@ func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 	return options, nil
 }
 
-// selection returns the options that end the read, or choose among its entries.
-func (f *readFlags) selection(cmd *cobra.Command) ([]client.ReadOption, error) {
+// filters returns the options that choose among the entries of the read.
+func (f *readFlags) filters(cmd *cobra.Command) []client.ReadOption {
 	options := f.tagged.options()
 	if f.messagesOnly {
 		options = append(options, client.MessagesOnly())
@@ -146,24 +116,10 @@ func (f *readFlags) selection(cmd *cobra.Command) ([]client.ReadOption, error) {
 	if cmd.Flags().Changed("sender") {
 		options = append(options, client.SentBy(f.sender))
 	}
-	if cmd.Flags().Changed("to") {
-		options = append(options, client.To(tidemark.SeqID(f.to)))
+	if f.withoutRedacted {
+		options = append(options, client.WithoutRedacted())
 	}
-	if !cmd.Flags().Changed("to-time") {
-		return options, nil
-	}
-	end, err := time.Parse(time.DateOnly, f.toTime)
-	switch {
-	case err != nil:
-		end, err = kit.ParseTime("--to-time", f.toTime)
-	case !f.readsBackward(cmd):
-		end = end.AddDate(0, 0, 1).Add(-time.Nanosecond)
-	}
-	return append(options, client.ToTime(end)), err
-}
-
-func (f *readFlags) readsBackward(cmd *cobra.Command) bool {
-	return f.backward || f.newest || cmd.Flags().Changed("before")
+	return options
 }
 
 // nextPage returns the flag that reads the page after this one.
@@ -189,6 +145,7 @@ func readPage(
 		}
 		document := pageDocument{
 			Messages: make([]messageDocument, len(page.Messages)), HasMore: page.More, NextSeqID: uint64(page.Next),
+			OlderSeqID:     uint64(page.Older),
 			PreviousDigest: page.PreviousDigest.String(), Timeline: timelineDocumentOf(page.Timeline),
 			Position: page.Position.Token(), AppliedIndex: page.AppliedIndex,
 			StalenessMillis: page.Staleness.Milliseconds(), Endpoint: page.Endpoint,
@@ -203,6 +160,10 @@ func readPage(
 			if len(page.Messages) == 0 && !page.More {
 				t.Row("")
 				t.Row("No messages there. The timeline ends at " + page.Timeline.Last.String() + ".")
+			}
+			if page.Older != 0 {
+				t.Row("")
+				t.Row(fmt.Sprintf("There are older messages: continue with --before %d", page.Older+1))
 			}
 			if page.More && (len(page.Messages) > 0 || page.Next != 0) {
 				t.Row("")

@@ -25,6 +25,7 @@ func (f *reviseFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.id, "message-id", "",
 		"`id` of the revision, to repeat the command safely; a new UUID by default")
+	flags.String(targetFlag, "", "`id` of the message, instead of the argument SEQ-ID")
 	flags.StringVar(&f.sender, "sender", "", "who revises the message; the message keeps its own sender")
 	flags.Int64Var(&f.expected, "expected-revision", 0,
 		"revise only if this is the message's revision; 0 for a message that was never revised")
@@ -43,6 +44,44 @@ func (f *reviseFlags) options(cmd *cobra.Command) ([]client.ReviseOption, error)
 		options = append(options, client.ExpectRevision(uint64(f.expected)))
 	}
 	return options, nil
+}
+
+const targetFlag = "target-message-id"
+
+// target is the message that a command revises. It has a SeqId, or else an id.
+type target struct {
+	timeline tidemark.TimelineID
+	seq      tidemark.SeqID
+	id       tidemark.MessageID
+}
+
+// targetOf reads the first two arguments, which withSeqFlag has completed.
+func targetOf(cmd *cobra.Command, args []string) (t target, err error) {
+	t.timeline = tidemark.TimelineID(args[0])
+	if cmd.Flags().Changed(targetFlag) {
+		t.id = tidemark.MessageID(args[1])
+		return t, t.id.Validate("--" + targetFlag)
+	}
+	t.seq, err = ParseSeqID(args[1])
+	return t, err
+}
+
+func (t target) revise(
+	ctx context.Context, c *client.Client, content client.Content, options []client.ReviseOption,
+) (client.ReviseResult, error) {
+	if t.seq == 0 {
+		return c.ReviseByID(ctx, t.timeline, t.id, content, options...)
+	}
+	return c.Revise(ctx, t.timeline, t.seq, content, options...)
+}
+
+func (t target) redact(
+	ctx context.Context, c *client.Client, options []client.ReviseOption,
+) (client.ReviseResult, error) {
+	if t.seq == 0 {
+		return c.RedactByID(ctx, t.timeline, t.id, options...)
+	}
+	return c.Redact(ctx, t.timeline, t.seq, options...)
 }
 
 // editFlags name what an edit changes.
@@ -126,7 +165,7 @@ timeline, and of each inbox that the message was delivered to.`,
 		Example: `  tidemark revise conv/42 7 "hello, world" --sender alice --expected-revision 0`,
 		Args:    cobra.RangeArgs(2, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			seq, err := ParseSeqID(args[1])
+			target, err := targetOf(cmd, args)
 			if err != nil {
 				return err
 			}
@@ -139,12 +178,12 @@ timeline, and of each inbox that the message was delivered to.`,
 				return err
 			}
 			options = append(options, edit.options(cmd)...)
-			return reviseMessage(a, cmd, tidemark.TimelineID(args[0]),
+			return reviseMessage(a, cmd, target.timeline,
 				func(ctx context.Context, c *client.Client) (result client.ReviseResult, err error) {
 					err = edit.send(content, cmd.Flags().Changed("type"),
 						func(content client.Content, more ...client.ReviseOption) (err error) {
 							more = append(more, options...)
-							result, err = c.Revise(ctx, tidemark.TimelineID(args[0]), seq, content, more...)
+							result, err = target.revise(ctx, c, content, more)
 							return err
 						})
 					return result, err
@@ -153,7 +192,7 @@ timeline, and of each inbox that the message was delivered to.`,
 	}
 	flags.register(cmd)
 	edit.register(cmd)
-	return withSeqFlag(cmd)
+	return withSeqFlag(cmd, targetFlag)
 }
 
 func redactCommand(a *kit.App) *cobra.Command {
@@ -166,10 +205,11 @@ and digest stay. Readers learn of it as with "revise".
 
 A caller with the verb moderate can take any message down. It does so under its own name, and the
 audit trail records the takedown.`,
-		Example: `  tidemark redact conv/42 7 --sender alice`,
-		Args:    cobra.ExactArgs(2),
+		Example: `  tidemark redact conv/42 7 --sender alice
+  tidemark redact conv/42 --target-message-id m17 --sender alice`,
+		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			seq, err := ParseSeqID(args[1])
+			target, err := targetOf(cmd, args)
 			if err != nil {
 				return err
 			}
@@ -177,14 +217,14 @@ audit trail records the takedown.`,
 			if err != nil {
 				return err
 			}
-			return reviseMessage(a, cmd, tidemark.TimelineID(args[0]),
+			return reviseMessage(a, cmd, target.timeline,
 				func(ctx context.Context, c *client.Client) (client.ReviseResult, error) {
-					return c.Redact(ctx, tidemark.TimelineID(args[0]), seq, options...)
+					return target.redact(ctx, c, options)
 				})
 		},
 	}
 	flags.register(cmd)
-	return withSeqFlag(cmd)
+	return withSeqFlag(cmd, targetFlag)
 }
 
 // ParseSeqID parses the argument SEQ-ID.

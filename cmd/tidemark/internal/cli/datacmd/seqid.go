@@ -27,14 +27,18 @@ func timelineAndSeq(cmd *cobra.Command, args []string) error {
 	return cmd.Flags().Set("seq", seq.String())
 }
 
-// withSeqFlag adds --seq to a command that reads the SeqId from its second argument.
-func withSeqFlag(cmd *cobra.Command) *cobra.Command {
-	seq := cmd.Flags().String("seq", "", seqUsage)
+// withSeqFlag adds --seq to a command that reads the SeqId from its second argument. The command's flags named in
+// others take the place of that argument too.
+func withSeqFlag(cmd *cobra.Command, others ...string) *cobra.Command {
+	cmd.Flags().String("seq", "", seqUsage)
+	names := append(others, "seq")
+	cmd.MarkFlagsMutuallyExclusive(names...)
 	complete := func(args []string) []string {
-		if !cmd.Flags().Changed("seq") || len(args) == 0 {
+		at := slices.IndexFunc(names, cmd.Flags().Changed)
+		if at < 0 || len(args) == 0 {
 			return args
 		}
-		return slices.Insert(slices.Clone(args), 1, *seq)
+		return slices.Insert(slices.Clone(args), 1, cmd.Flag(names[at]).Value.String())
 	}
 	check := cmd.Args
 	cmd.Args = func(cmd *cobra.Command, args []string) error { return check(cmd, complete(args)) }

@@ -3,13 +3,11 @@ package kit
 import (
 	"errors"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/exchange"
 )
 
 // PrefixUsage describes the flag --prefix.
@@ -44,18 +42,6 @@ func TakesPrincipal(cmd *cobra.Command) *cobra.Command {
 		return failed.Root().FlagErrorFunc()(failed, err)
 	})
 	return cmd
-}
-
-// ParseTime parses RFC 3339. An empty text is the zero time.
-func ParseTime(flag, text string) (time.Time, error) {
-	if text == "" {
-		return time.Time{}, nil
-	}
-	at, err := exchange.ParseTime(text)
-	if err != nil {
-		return at, exit.Usagef("%s %w; it is %q", flag, err, text)
-	}
-	return at, nil
 }
 
 // PlainBool turns the usual words for yes and no into "true" and "false". It returns any other text unchanged.

@@ -49,11 +49,12 @@ func restoreCommand(a *kit.App) *cobra.Command {
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			until := backup.Until{Index: toIndex, UndoRemovals: undoRemovals}
-			at, err := kit.ParseTime("--to-time", toTime)
+			at, last, err := kit.ParseShownTime("--to-time", toTime)
 			if err != nil {
 				return err
 			}
 			if toTime != "" {
+				until.Span = last.Sub(at)
 				if until.Time, err = tidemark.TimeOf("--to-time", at); err != nil {
 					return err
 				}
@@ -78,7 +79,8 @@ func restoreCommand(a *kit.App) *cobra.Command {
 	flags.StringVar(&cfg.LogStore, "log-store", cfg.LogStore,
 		"format of the Raft log, wal or boltdb; fixed from then on")
 	flags.Uint64Var(&toIndex, "to-index", 0, "restore the state after this log `index`")
-	flags.StringVar(&toTime, "to-time", "", "restore the state at this server time, in `RFC3339`")
+	flags.StringVar(&toTime, "to-time", "",
+		"restore the state with all that happened up to this server time, in `RFC3339`")
 	flags.BoolVar(&undoRemovals, "undo-removals", false,
 		"bring back the text, users and credentials that were removed after --to-index or --to-time")
 	flags.StringVar(&cfg.Archive.Location, "archive", "",
