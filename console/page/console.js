@@ -129,30 +129,30 @@ location.hash=U(e,t)};function sn(){let[e,t]=A(location.hash);re(()=>{let r=()=>
 overview",params:Object.fromEntries(new URLSearchParams(s))}}var dr=Symbol.for("pv"),mr=0;function n(e,t,o,s,r,i){t||(t={});var a,c,l=t;if("ref"in l&&typeof e!="function")for(c in l={},t)c=="ref"?a=t[c]:l[c]=t[c];
 var u={type:e,props:l,key:o,ref:a,__k:null,__:null,__b:0,__e:null,__c:null,constructor:dr,__v:--mr,__i:-1,__u:0};return(r||
 i)&&(u.__source=r,u.__self=i),O.vnode&&O.vnode(u),u}var q=50,v=e=>n("span",{class:`badge ${e.tone??""}`,children:e.children}),x=e=>n("p",{class:`note ${e.tone??""}`,role:e.
-tone==="bad"?"alert":"status",children:e.children}),S=({of:e})=>e?n("time",{dateTime:e,title:e,children:[e.slice(0,19).replace(
-"T"," ")," UTC"]}):n(p,{children:"\u2013"}),G=({id:e})=>n("a",{href:U("timeline",{id:e}),children:e}),ne=e=>n("a",{href:U(
-"message",{timeline:e.timeline,seq:e.seq}),children:e.children??`#${e.seq}`}),b=e=>n("section",{"aria-label":e.title,children:[
-n("div",{class:"row heading",children:[n("h2",{children:e.title}),n("div",{class:"row",children:e.tools})]}),e.children]}),
-Y=e=>n("button",{type:"button","aria-pressed":e.on,onClick:()=>e.set(!e.on),children:e.children}),ee=({of:e})=>n("dl",{children:Object.
-entries(e).map(([t,o])=>o?n(p,{children:[n("dt",{children:t}),n("dd",{children:o})]},t):null)}),ur=new Map([["ARCHIVE_UN\
-AVAILABLE","Only archived messages are out of reach."],["ARCHIVE_DAMAGED","These messages were not trimmed, and the node\
-s' own data is intact."]]);function T({of:{data:e,error:t},children:o}){let s=t instanceof B?t:void 0,r=ur.get(s?.reason??
-"");return n(p,{children:[t&&n(x,{tone:s?.status===403?"warn":"bad",children:[t.message,s?.transient&&". Trying again",e!==
-void 0&&". What follows is the last answer",".",r&&n(p,{children:[" ",r," ",n("a",{href:U("archive"),children:"See the a\
-rchive"})]})]}),e!==void 0?o(e):!t&&n("p",{class:"soft","aria-busy":"true",children:"Loading\u2026"})]})}function k({name:e,
-rows:t,columns:o,empty:s="None.",id:r}){if(!t.length)return n("p",{class:"soft",children:s});let i=Object.entries(o);return n(
-"div",{class:"scroll",role:"group","aria-label":e,tabIndex:0,children:n("table",{"aria-label":e,children:[n("thead",{children:n(
-"tr",{children:i.map(([a])=>n("th",{scope:"col",children:a}))})}),n("tbody",{children:t.map((a,c)=>n("tr",{children:i.map(
-([l,u])=>n("td",{"data-label":l,children:n("div",{children:u(a)})}))},r?.(a)??c))})]})})}function W(...e){let t=JSON.stringify(
-e),[o,s]=A({key:t,tokens:[]}),r=o.key===t?o.tokens:[],i=a=>(a||r.length>0)&&n("div",{class:"row",children:[n("button",{disabled:!r.
-length,onClick:()=>s({key:t,tokens:r.slice(0,-1)}),children:"Previous"}),n("button",{disabled:!a,onClick:()=>s({key:t,tokens:[
-...r,a]}),children:"Next"}),n("span",{class:"soft",role:"status",children:["Page ",r.length+1]})]});return{token:r.at(-1)??
-"",buttons:i}}var Kt=e=>Object.fromEntries(new FormData(e)),Jt=({fields:e,values:t={},readOnly:o})=>n(p,{children:Object.
-entries(e).map(([s,{label:r,hint:i,options:a,...c}])=>n("label",{children:[r,a?n("select",{name:s,disabled:o,children:a.
-map(l=>n("option",{selected:l===t[s],children:l}))}):n("input",{name:s,defaultValue:t[s],placeholder:i,required:c.required,
-readOnly:o,type:c.type,autocomplete:"off",autocapitalize:"off",spellcheck:!1})]},s+t[s]))}),V=e=>n("form",{class:"row",onSubmit:t=>(t.
-preventDefault(),e.send(Kt(t.currentTarget))),children:[n(Jt,{fields:e.fields,values:e.values}),n("button",{class:"prima\
-ry",children:e.button})]});var ae=Uo(null),te=e=>me(ae).caller.verbs.includes(e);function L({verb:e,label:t,...o}){let{caller:s,ask:r}=me(ae);if(e&&
+tone==="bad"?"alert":"status",children:e.children});function S({of:e,millis:t}){if(!e)return n(p,{children:"\u2013"});let o=new Date(
+e).toISOString().slice(0,t?23:19).replace("T"," ");return n("time",{dateTime:e,title:e,children:[o," UTC"]})}var G=({id:e})=>n(
+"a",{href:U("timeline",{id:e}),children:e}),ne=e=>n("a",{href:U("message",{timeline:e.timeline,seq:e.seq}),children:e.children??
+`#${e.seq}`}),b=e=>n("section",{"aria-label":e.title,children:[n("div",{class:"row heading",children:[n("h2",{children:e.
+title}),n("div",{class:"row",children:e.tools})]}),e.children]}),Y=e=>n("button",{type:"button","aria-pressed":e.on,onClick:()=>e.
+set(!e.on),children:e.children}),ee=({of:e})=>n("dl",{children:Object.entries(e).map(([t,o])=>o?n(p,{children:[n("dt",{children:t}),
+n("dd",{children:o})]},t):null)}),ur=new Map([["ARCHIVE_UNAVAILABLE","Only archived messages are out of reach."],["ARCHI\
+VE_DAMAGED","These messages were not trimmed, and the nodes' own data is intact."]]);function T({of:{data:e,error:t},children:o}){
+let s=t instanceof B?t:void 0,r=ur.get(s?.reason??"");return n(p,{children:[t&&n(x,{tone:s?.status===403?"warn":"bad",children:[
+t.message,s?.transient&&". Trying again",e!==void 0&&". What follows is the last answer",".",r&&n(p,{children:[" ",r," ",
+n("a",{href:U("archive"),children:"See the archive"})]})]}),e!==void 0?o(e):!t&&n("p",{class:"soft","aria-busy":"true",children:"\
+Loading\u2026"})]})}function k({name:e,rows:t,columns:o,empty:s="None.",id:r}){if(!t.length)return n("p",{class:"soft",children:s});
+let i=Object.entries(o);return n("div",{class:"scroll",role:"group","aria-label":e,tabIndex:0,children:n("table",{"aria-\
+label":e,children:[n("thead",{children:n("tr",{children:i.map(([a])=>n("th",{scope:"col",children:a}))})}),n("tbody",{children:t.
+map((a,c)=>n("tr",{children:i.map(([l,u])=>n("td",{"data-label":l,children:n("div",{children:u(a)})}))},r?.(a)??c))})]})})}
+function W(...e){let t=JSON.stringify(e),[o,s]=A({key:t,tokens:[]}),r=o.key===t?o.tokens:[],i=a=>(a||r.length>0)&&n("div",
+{class:"row",children:[n("button",{disabled:!r.length,onClick:()=>s({key:t,tokens:r.slice(0,-1)}),children:"Previous"}),
+n("button",{disabled:!a,onClick:()=>s({key:t,tokens:[...r,a]}),children:"Next"}),n("span",{class:"soft",role:"status",children:[
+"Page ",r.length+1]})]});return{token:r.at(-1)??"",buttons:i}}var Kt=e=>Object.fromEntries(new FormData(e)),Jt=({fields:e,
+values:t={},readOnly:o})=>n(p,{children:Object.entries(e).map(([s,{label:r,hint:i,options:a,...c}])=>n("label",{children:[
+r,a?n("select",{name:s,disabled:o,children:a.map(l=>n("option",{selected:l===t[s],children:l}))}):n("input",{name:s,defaultValue:t[s],
+placeholder:i,required:c.required,readOnly:o,type:c.type,autocomplete:"off",autocapitalize:"off",spellcheck:!1})]},s+t[s]))}),
+V=e=>n("form",{class:"row",onSubmit:t=>(t.preventDefault(),e.send(Kt(t.currentTarget))),children:[n(Jt,{fields:e.fields,
+values:e.values}),n("button",{class:"primary",children:e.button})]});var ae=Uo(null),te=e=>me(ae).caller.verbs.includes(e);function L({verb:e,label:t,...o}){let{caller:s,ask:r}=me(ae);if(e&&
 !s.verbs.includes(e))return null;let i=t&&`${t}: ${o.title}`,a=o.final?"final":void 0;return n("button",{class:a,"aria-l\
 abel":i,onClick:()=>r(o),children:t??o.title})}function pr(e){return e instanceof B&&e.transient&&e.reason!=="ARCHIVE_UN\
 AVAILABLE"?`The outcome is unknown: ${e.message}. Look before you repeat it.`:`Failed: ${e.message}.`}function rn({action:e,
@@ -378,11 +378,11 @@ o?.gone,Ee=({of:e,shown:t})=>n(p,{children:[n(Dr,{of:e}),t?n(p,{children:[n(qr,{
 oft",children:Nt(e.attributes)})]}):!Hn(e)&&n("div",{class:"soft",children:"masked"})]});var Rt="_audit/admin",Ct=async(e,t,o)=>await _("TimelineService/Read",{timeline:Rt,limit:t,...e?{before_seq_id:e}:{newest:!0}},
 o).catch(Ie(404))??null,so=n("p",{class:"soft",children:"There is no audit trail. Only a cluster with certificates keeps\
  one."});function ro(e){let[t,o]=[st(e.payload)??"",`: ${e.attributes.outcome}`];return t.endsWith(o)?t.slice(0,-o.length):
-t}var rt={SeqId:e=>e.seq_id,Time:e=>n(S,{of:e.server_time}),Who:e=>n(p,{children:[e.sender,n("br",{}),n("small",{class:"\
-soft",children:[e.attributes.how," ",e.attributes.from]})]}),Act:e=>e.type,Outcome:({attributes:{outcome:e}})=>n(v,{tone:e===
-"done"?"good":e==="begun"?"":"warn",children:e}),Detail:ro};async function Un(e,t){if(!isSecureContext)throw new Error("\
-Not verified: the browser computes hashes only with https, or on localhost");for(let o of t.messages){if(o.revision||o.revises||
-o.source||!await Fn(e,o))throw new Error(`The digest chain is broken at #${o.seq_id}`);e=o.digest}return e}function jr(){
+t}var rt={SeqId:e=>e.seq_id,Time:e=>n(S,{of:e.server_time,millis:!0}),Who:e=>n(p,{children:[e.sender,n("br",{}),n("small",
+{class:"soft",children:[e.attributes.how," ",e.attributes.from]})]}),Act:e=>e.type,Outcome:({attributes:{outcome:e}})=>n(
+v,{tone:e==="done"?"good":e==="begun"?"":"warn",children:e}),Detail:ro};async function Un(e,t){if(!isSecureContext)throw new Error(
+"Not verified: the browser computes hashes only with https, or on localhost");for(let o of t.messages){if(o.revision||o.
+revises||o.source||!await Fn(e,o))throw new Error(`The digest chain is broken at #${o.seq_id}`);e=o.digest}return e}function jr(){
 let[e,t]=A(""),o=w(async s=>{let r=(await _("TimelineService/GetTimeline",{timeline:Rt},s)).timeline,i=r.first_seq_id===
 "1"?await jn(Rt):r.trimmed_digest;for(let a=Number(r.first_seq_id),c=Number(r.last_seq_id);a<=c;){let l=Math.min(1e3,c-a+
 1),u=await _("TimelineService/Read",{timeline:Rt,from_seq_id:String(a),limit:l},s);i=await Un(i,u),a+=u.messages.length||
@@ -493,7 +493,7 @@ n(V,{fields:{prefix:{label:"Prefix"}},values:{prefix:e},button:"List",send:d=>j(
 s",timeline:e,on:s,set:r})]}),children:[n(T,{of:l,children:({changes:d,more:h})=>n(p,{children:[t&&h&&n(x,{tone:"warn",children:"\
 Changes come faster than this page takes them. It skips some."}),n(k,{name:"Changes",rows:d,id:f=>f.position,empty:"No c\
 hange yet.",columns:{Timeline:f=>n(G,{id:f.timeline}),Change:ei,Time:f=>(f.appended??f.changed_at)&&n(S,{of:f.appended?.
-server_time??f.changed_at}),Sender:f=>f.appended?.sender??f.actor,Content:f=>f.appended&&n(Ee,{of:f.appended,shown:s})}})]})}),
+server_time??f.changed_at,millis:!0}),Sender:f=>f.appended?.sender??f.actor,Content:f=>f.appended&&n(Ee,{of:f.appended,shown:s})}})]})}),
 !t&&a(l.data?.more?l.data.position:void 0)]})]})}var He=e=>Number(e.uptime_millis);function ni(e,t){let[o,s]=[(He(t)-He(e))/1e3,[...t.bucket_seconds,1/0]],r=(i,a)=>Math.
 max(0,Number(a)-Number(i));return t.stages.map(({stage:i,messages:a,buckets:c},l)=>{let u=e.stages[l];return{gateway:t.gateway,
 stage:i,messages:a,seconds:o,rate:r(u.messages,a)/o,buckets:s.map((d,h)=>[d,r(u.buckets[h],c[h])])}})}function si(e){let t=he(
@@ -600,18 +600,18 @@ ine",{timeline:Me+e.name,set:s},t),`The server of ${e.name} is asked to send the
 c=w(d=>_("TimelineService/Read",a,d),[t],F),l=n("span",{class:"soft",children:"masked"}),u=n(p,{children:[n(Se,{verb:"re\
 ad",timeline:r,on:t,set:o}),i&&Fe(i,"recipients")&&n(L,{...gi(e)})]});return n(b,{title:"Refused events",tools:u,children:[
 n(T,{of:c,children:({messages:d})=>n(k,{name:"Refused events",rows:d.toReversed(),id:h=>h.seq_id,columns:{Refused:h=>n(S,
-{of:h.server_time}),Type:h=>h.type,Answer:h=>t?n("div",{class:"payload",children:h.attributes.answer}):l,Event:h=>t?n("c\
-ode",{class:"payload",children:st(h.payload)}):l}})}),e.refused>q&&n("p",{class:"soft",children:["The older ones are in ",
-n(G,{id:r}),"."]})]})}function yi({hook:e}){return n(p,{children:[n(b,{title:`The hook ${e.name}`,children:[fo(e).map(t=>n(
-x,{tone:t.severity==="critical"?"bad":"warn",children:[t.summary," ",n(X,{alert:t.name})]})),e.blocked.map(t=>n(x,{tone:"\
-warn",children:["The endpoint keeps failing on an event of the type ",t.type,t.timeline&&n(p,{children:[" in ",n(G,{id:t.
-timeline})]}),".",t.held?" Only its timeline waits.":" Its whole stream waits."," To give it up, run ",n("code",{children:R(
-"hooks","skip",e.name,t.id)}),"."]})),n(ee,{of:{Endpoint:e.endpoint,Events:e.events.join(", "),Timelines:e.prefix?`begin\
-ning with ${e.prefix}`:"all",Server:e.server,"Last report":n(S,{of:e.reportedAt}),Gaps:e.gaps>0&&n(p,{children:[g(e.gaps),
-", the last at ",n(S,{of:e.lastGapAt})]})}})]}),e.refused>0&&n(bi,{hook:e})]})}function wi({hooks:e}){return n(k,{name:"\
-Hooks",rows:e,id:t=>t.name,empty:"No hook that you may see has run.",columns:{Hook:t=>n("a",{href:U("hooks",{name:t.name}),
-children:t.name}),State:t=>n(v,{tone:_i[t.status],children:t.status}),Lag:t=>N(t.lag),Refused:t=>t.refused?n(v,{tone:"wa\
-rn",children:P(t.refused,"event")}):"none","Last error":t=>t.lastError?n(p,{children:[n("div",{class:"payload",children:t.
+{of:h.server_time,millis:!0}),Type:h=>h.type,Answer:h=>t?n("div",{class:"payload",children:h.attributes.answer}):l,Event:h=>t?
+n("code",{class:"payload",children:st(h.payload)}):l}})}),e.refused>q&&n("p",{class:"soft",children:["The older ones are\
+ in ",n(G,{id:r}),"."]})]})}function yi({hook:e}){return n(p,{children:[n(b,{title:`The hook ${e.name}`,children:[fo(e).
+map(t=>n(x,{tone:t.severity==="critical"?"bad":"warn",children:[t.summary," ",n(X,{alert:t.name})]})),e.blocked.map(t=>n(
+x,{tone:"warn",children:["The endpoint keeps failing on an event of the type ",t.type,t.timeline&&n(p,{children:[" in ",
+n(G,{id:t.timeline})]}),".",t.held?" Only its timeline waits.":" Its whole stream waits."," To give it up, run ",n("code",
+{children:R("hooks","skip",e.name,t.id)}),"."]})),n(ee,{of:{Endpoint:e.endpoint,Events:e.events.join(", "),Timelines:e.prefix?
+`beginning with ${e.prefix}`:"all",Server:e.server,"Last report":n(S,{of:e.reportedAt}),Gaps:e.gaps>0&&n(p,{children:[g(
+e.gaps),", the last at ",n(S,{of:e.lastGapAt})]})}})]}),e.refused>0&&n(bi,{hook:e})]})}function wi({hooks:e}){return n(k,
+{name:"Hooks",rows:e,id:t=>t.name,empty:"No hook that you may see has run.",columns:{Hook:t=>n("a",{href:U("hooks",{name:t.
+name}),children:t.name}),State:t=>n(v,{tone:_i[t.status],children:t.status}),Lag:t=>N(t.lag),Refused:t=>t.refused?n(v,{tone:"\
+warn",children:P(t.refused,"event")}):"none","Last error":t=>t.lastError?n(p,{children:[n("div",{class:"payload",children:t.
 lastError}),n("small",{class:"soft",children:n(S,{of:t.lastErrorAt})})]}):"none"}})}function _s({params:{name:e}}){return n(
 T,{of:w(Mt,[],F),children:({hooks:t,more:o})=>{let s=e?t.find(r=>r.name===e):t[0];return n(p,{children:[n(b,{title:"All \
 hooks",children:[n(wi,{hooks:t}),o&&n(x,{tone:"warn",children:["There may be more: see ",n("code",{children:R("hooks","s\
@@ -715,12 +715,13 @@ n"}),children:[u.user&&n("p",{children:[n("strong",{children:s})," ",Li(u.user),
 "All are counted, but at most ",q," inboxes and readers are named."]}),n("small",{class:"soft",children:"Stored and read\
  go by the cursors of this timeline. An inbox has its own."})]}),n(b,{title:"The message",tools:n(Se,{verb:"read",timeline:e,
 on:r,set:i}),children:n(ee,{of:{Timeline:n(G,{id:d.timeline}),SeqId:d.seq_id,"Message id":d.message_id,Sender:d.sender,Type:d.
-type,Content:r?n(Ii,{of:d}):n(Ee,{of:d,shown:!1}),"Client time":d.client_time&&n(S,{of:d.client_time}),"Server time":n(S,
-{of:d.server_time}),"Last revision":h&&n(p,{children:[n(ne,{timeline:d.source?.timeline??d.timeline,seq:h.seq_id}),", ",
-n(S,{of:h.time})]}),Trace:u.log_index!=="0"&&n(Bi,{of:u}),Command:n("code",{children:R("explain",d.timeline,"--seq",d.seq_id)})}})})]})}})}
-var vs=({params:e})=>n(p,{children:[n(V,{fields:{timeline:{label:"Timeline",required:!0},seq:{label:"SeqId"},id:{label:"\
-or message id"},user:{label:"For the user"}},values:e,button:"Explain",send:t=>j("message",t)}),e.timeline?n(qi,{...e},JSON.
-stringify(e)):n("p",{class:"soft",children:"Name a message to see its way from the log to the devices."})]});var Di=20;function ji({of:e}){return e.failure?n(p,{children:[n(v,{tone:"bad",children:"failing"})," for ",N(e.failing_for),
+type,Content:r?n(Ii,{of:d}):n(Ee,{of:d,shown:!1}),"Client time":d.client_time&&n(S,{of:d.client_time,millis:!0}),"Server\
+ time":n(S,{of:d.server_time,millis:!0}),"Last revision":h&&n(p,{children:[n(ne,{timeline:d.source?.timeline??d.timeline,
+seq:h.seq_id}),", ",n(S,{of:h.time})]}),Trace:u.log_index!=="0"&&n(Bi,{of:u}),Command:n("code",{children:R("explain",d.timeline,
+"--seq",d.seq_id)})}})})]})}})}var vs=({params:e})=>n(p,{children:[n(V,{fields:{timeline:{label:"Timeline",required:!0},
+seq:{label:"SeqId"},id:{label:"or message id"},user:{label:"For the user"}},values:e,button:"Explain",send:t=>j("message",
+t)}),e.timeline?n(qi,{...e},JSON.stringify(e)):n("p",{class:"soft",children:"Name a message to see its way from the log \
+to the devices."})]});var Di=20;function ji({of:e}){return e.failure?n(p,{children:[n(v,{tone:"bad",children:"failing"})," for ",N(e.failing_for),
 ": ",e.failure]}):e.held_reason?n(p,{children:[n(v,{tone:"warn",children:"held"})," ",e.held_reason]}):n(v,{tone:"good",
 children:e.backlog==="0"?"idle":"working"})}function Fi(){return n(T,{of:w(t=>_("ClusterService/ListUserErasures",{page_size:Di},
 t),[],5*F),children:({erasures:t,next_page_token:o})=>n(p,{children:[n(k,{name:"Erasures that have not ended",rows:t,id:s=>s.
@@ -831,17 +832,18 @@ void 0&&`${P(e.total,"hit")}. `,e.rebuilding?"The index is being built, and hits
 e.lag)} behind.`,e.indexed_prefix&&` It has only timelines that begin with ${e.indexed_prefix}.`,e.indexed_since&&n(p,{children:[
 " It has only messages since ",n(S,{of:e.indexed_since}),"."]})]}),n(k,{name:"Hits",rows:e.hits,empty:"Nothing that you \
 may read matches.",columns:{Timeline:o=>n(G,{id:o.timeline}),SeqId:o=>o.seq_id!=="0"&&n(ne,{timeline:o.timeline,seq:o.seq_id}),
-Time:o=>n(S,{of:o.server_time}),Sender:o=>o.sender,Text:o=>t||o.seq_id==="0"?n("span",{class:"payload",children:o.snippet.
-map(({text:s,match:r})=>r?n("mark",{children:s}):s)}):n("span",{class:"soft",children:"masked"})}})]});function sa({params:e}){
-let[t,o]=A(!1),{token:s,buttons:r}=W(e),{query:i,prefix:a,sender:c,type:l,timelines:u,best:d}=e,h={query:i,prefix:a,sender:c,
-type:l,timelines:!!u,page_size:qs,page_token:s,order:d?"SEARCH_ORDER_SCORE":"SEARCH_ORDER_NEWEST"},f=w(async $=>{let E=async I=>JSON.
-parse(await _e(I.replace(/\/$/,"")+"/tidemark.v1.SearchService/Search",h,$));return Bs(await Promise.all(Ds.map(E)),!!d,
-qs)},[h]),m=($,E)=>n(Y,{on:!!e[$],set:I=>j("search",{...e,[$]:I?"1":""}),children:E}),y=n(p,{children:[m("best","Best fi\
-rst"),m("timelines","Find timelines"),n(Y,{on:t,set:o,children:"Show payloads"})]});return n(b,{title:"Hits",tools:y,children:[
-n(T,{of:f,children:$=>n(na,{found:$,shown:t})}),r(f.data?.next_page_token)]})}function js({params:e}){return Ds.length?n(
-p,{children:[n(V,{fields:{query:{label:"Words",hint:'word "a phrase" -not'},prefix:{label:"Prefix"},sender:{label:"Sende\
-r"},type:{label:"Type"}},values:e,button:"Search",send:t=>j("search",{...e,...t})}),Object.keys(e).length>0&&n(sa,{params:e})]}):
-n(x,{children:["No search server is known. Start one, and give its address with ",n("code",{children:"--search-url"}),"."]})}var ra=1e3;async function ia({id:e,from:t,before:o},s){if(o)return{before_seq_id:o};if(!t)return{newest:!0};if(/^\d+$/.test(
+Time:o=>n(S,{of:o.server_time,millis:!0}),Sender:o=>o.sender,Text:o=>t||o.seq_id==="0"?n("span",{class:"payload",children:o.
+snippet.map(({text:s,match:r})=>r?n("mark",{children:s}):s)}):n("span",{class:"soft",children:"masked"})}})]});function sa({
+params:e}){let[t,o]=A(!1),{token:s,buttons:r}=W(e),{query:i,prefix:a,sender:c,type:l,timelines:u,best:d}=e,h={query:i,prefix:a,
+sender:c,type:l,timelines:!!u,page_size:qs,page_token:s,order:d?"SEARCH_ORDER_SCORE":"SEARCH_ORDER_NEWEST"},f=w(async $=>{
+let E=async I=>JSON.parse(await _e(I.replace(/\/$/,"")+"/tidemark.v1.SearchService/Search",h,$));return Bs(await Promise.
+all(Ds.map(E)),!!d,qs)},[h]),m=($,E)=>n(Y,{on:!!e[$],set:I=>j("search",{...e,[$]:I?"1":""}),children:E}),y=n(p,{children:[
+m("best","Best first"),m("timelines","Find timelines"),n(Y,{on:t,set:o,children:"Show payloads"})]});return n(b,{title:"\
+Hits",tools:y,children:[n(T,{of:f,children:$=>n(na,{found:$,shown:t})}),r(f.data?.next_page_token)]})}function js({params:e}){
+return Ds.length?n(p,{children:[n(V,{fields:{query:{label:"Words",hint:'word "a phrase" -not'},prefix:{label:"Prefix"},sender:{
+label:"Sender"},type:{label:"Type"}},values:e,button:"Search",send:t=>j("search",{...e,...t})}),Object.keys(e).length>0&&
+n(sa,{params:e})]}):n(x,{children:["No search server is known. Start one, and give its address with ",n("code",{children:"\
+--search-url"}),"."]})}var ra=1e3;async function ia({id:e,from:t,before:o},s){if(o)return{before_seq_id:o};if(!t)return{newest:!0};if(/^\d+$/.test(
 t))return{from_seq_id:t};let r=/^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d(?::[\d.]+)?)(Z|[+-]\d\d:\d\d| UTC)?)?$/.exec(t);if(r){
 let[,c,l="00:00",u="Z"]=r;return{from_time:new Date(`${c}T${l}${u.replace(" UTC","Z")}`).toISOString()}}let i={timeline:e,
 message_id:t,without_content:!0},{message:a}=await _("TimelineService/Get",i,s);return{from_seq_id:a.seq_id}}async function aa(e,t,o,s){
@@ -853,18 +855,18 @@ from&&!e.before,onClick:()=>j("timeline",{id:a}),children:"Newest"}),n("button",
 from:String(i+1n)}),children:"Newer"}),n("button",{disabled:!c,onClick:()=>j("timeline",{id:a,before:String(r)}),children:"\
 Older"}),n("button",{disabled:!c,onClick:()=>j("timeline",{id:a,from:o.first_seq_id}),children:"Oldest"})]}),n(k,{name:"\
 Messages",rows:t.messages.toReversed(),id:u=>u.seq_id,columns:{SeqId:u=>n(ne,{timeline:o.timeline,seq:u.seq_id}),Time:u=>n(
-S,{of:u.server_time}),Sender:u=>u.sender,Type:u=>u.type,Content:u=>n(Ee,{of:u,shown:s})}}),!c&&BigInt(o.first_seq_id)>1n&&
-n(x,{children:["Everything before #",o.first_seq_id," is gone: it was trimmed, deleted with an earlier timeline of this \
-name, or left out of an import. To a participant, what precedes its join is gone too. There are no other gaps in a timel\
-ine."]})]})}function la({timeline:e}){let[t,o]=A(),{token:s,buttons:r}=W(t),i=w(a=>_("TimelineService/ListCursors",{timeline:e,
-read_at_least:t,page_size:q,page_token:s},a),[t,s]);return n(b,{title:"Cursors",children:[n(V,{fields:{n:{label:"Who has\
- read up to SeqId"}},button:"Ask",send:a=>o(a.n||void 0)}),n(T,{of:i,children:({cursors:a})=>n(k,{name:"Cursors",rows:a,
-empty:"Nobody.",columns:{Reader:c=>c.reader,Delivered:c=>g(c.delivered_seq_id),Read:c=>g(c.read_seq_id),Updated:c=>n(S,{
-of:c.updated_at})}})}),r(i.data?.next_page_token)]})}function da({timeline:e}){let{token:t,buttons:o}=W(),s=w(r=>_("Time\
-lineService/ListRecipients",{timeline:e,page_size:q,page_token:t},r),[t]);return n(b,{title:"Recipients",children:[n(T,{
-of:s,children:r=>n(p,{children:[n("p",{children:[P(r.count,"recipient"),", in version ",r.version," of the set."]}),n("d\
-iv",{class:"row",children:r.inboxes.map(i=>n(G,{id:i}))})]})}),o(s.data?.next_page_token)]})}function ma({timeline:e}){let[
-t,o]=A(!1),s=w(async r=>{let{policies:i}=await _("TimelineService/ListPolicies",{},r),a=Ns(i,e);return{policy:a,effect:a&&
+S,{of:u.server_time,millis:!0}),Sender:u=>u.sender,Type:u=>u.type,Content:u=>n(Ee,{of:u,shown:s})}}),!c&&BigInt(o.first_seq_id)>
+1n&&n(x,{children:["Everything before #",o.first_seq_id," is gone: it was trimmed, deleted with an earlier timeline of t\
+his name, or left out of an import. To a participant, what precedes its join is gone too. There are no other gaps in a t\
+imeline."]})]})}function la({timeline:e}){let[t,o]=A(),{token:s,buttons:r}=W(t),i=w(a=>_("TimelineService/ListCursors",{
+timeline:e,read_at_least:t,page_size:q,page_token:s},a),[t,s]);return n(b,{title:"Cursors",children:[n(V,{fields:{n:{label:"\
+Who has read up to SeqId"}},button:"Ask",send:a=>o(a.n||void 0)}),n(T,{of:i,children:({cursors:a})=>n(k,{name:"Cursors",
+rows:a,empty:"Nobody.",columns:{Reader:c=>c.reader,Delivered:c=>g(c.delivered_seq_id),Read:c=>g(c.read_seq_id),Updated:c=>n(
+S,{of:c.updated_at})}})}),r(i.data?.next_page_token)]})}function da({timeline:e}){let{token:t,buttons:o}=W(),s=w(r=>_("T\
+imelineService/ListRecipients",{timeline:e,page_size:q,page_token:t},r),[t]);return n(b,{title:"Recipients",children:[n(
+T,{of:s,children:r=>n(p,{children:[n("p",{children:[P(r.count,"recipient"),", in version ",r.version," of the set."]}),n(
+"div",{class:"row",children:r.inboxes.map(i=>n(G,{id:i}))})]})}),o(s.data?.next_page_token)]})}function ma({timeline:e}){
+let[t,o]=A(!1),s=w(async r=>{let{policies:i}=await _("TimelineService/ListPolicies",{},r),a=Ns(i,e);return{policy:a,effect:a&&
 t?await vo(Rs(a,e),r):""}},[t]);return n(b,{title:"Retention",children:n(T,{of:s,children:({policy:r,effect:i})=>r?n(p,{
 children:[n(ee,{of:{"Policy of":r.prefix||"all timelines",Conditions:wo(r)}}),i?n(x,{children:i}):n("div",{children:n("b\
 utton",{onClick:()=>o(!0),children:"What would it trim?"})})]}):n("p",{children:"No policy that you may see applies."})})})}

@@ -297,6 +297,12 @@ test("timelines are paged, read both ways and tailed, and their text is never HT
     await tab.click("Go");
     await tab.shows(RegExp(`Content #${last} `));
   }
+  const [, shownTime] = /#9 (\S+ \d\d:\d\d:\d\d\.\d{3} UTC)/.exec(await tab.text("main"));
+  const ofThatTime = await world.cli("read", "conv/long", "--from-time", shownTime, "--to-time", shownTime);
+  assert.match(ofThatTime, /^9 /m);
+  await tab.fill({ "From SeqId, time or message id": shownTime });
+  await tab.click("Go");
+  await tab.shows(RegExp(`#9 ${shownTime}`));
   await tab.click("What would it trim?");
   await tab.shows(/would trim 0 messages in 0 of 1 timeline/);
   await tab.click("Live");
