@@ -77,7 +77,7 @@ func describeClientTimesKey(key []byte) string {
 	if !ok {
 		return ""
 	}
-	return fmt.Sprintf("client times of the entries %d to %d of timeline number %d", t.blockOf(last).first, last, number)
+	return fmt.Sprintf("client times of entries %d to %d of timeline number %d", t.blockOf(last).first, last, number)
 }
 
 func decodeClientTimes(key, record []byte) (timeSet, error) {
