@@ -83,6 +83,10 @@ func BenchmarkReadsOfALongRoom(b *testing.B) {
 					took[i] += time.Since(start)
 				}
 			}
+			// The check of the store at the end would take far longer than the benchmark.
+			if _, err := c.DeleteTimeline(b.Context(), screenRoom); err != nil {
+				b.Fatal(err)
+			}
 			b.ReportMetric(float64(took[0].Microseconds())/float64(b.N), "µs/newest")
 			for i := 1; i < len(reads); i++ {
 				b.ReportMetric(float64(took[i])/float64(took[0]), reads[i].unit+"/newest")
