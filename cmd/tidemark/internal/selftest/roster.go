@@ -50,7 +50,10 @@ type roster struct {
 	index    uint64
 	// written is the endpoint that took the last write.
 	written string
-	// faults lacks the silences that still last.
+	// known has each member that a status has ever listed. A slow status can list earlier members again, so only the
+	// first and the present list say who has joined and left.
+	known []string
+	// faults lacks the silences that still last, and the members that have left.
 	faults faults
 }
 
@@ -111,9 +114,10 @@ func (o *roster) learnMembers(status *pb.StatusResponse, added func(context.Cont
 			ctx, remove := context.WithCancel(o.ctx)
 			m = &member{id: id, remove: remove, leave: func() {}, answered: time.Now(), progressed: time.Now()}
 			added(ctx, m)
-			if len(former) > 0 {
+			if len(former) > 0 && !slices.Contains(o.known, id) {
 				o.faults.add(Joined, id, 0)
 			}
+			o.known = union(o.known, []string{id})
 		}
 		if address := listed.GetClientAddress(); address != "" && address != m.address {
 			m.address = address
@@ -125,7 +129,6 @@ func (o *roster) learnMembers(status *pb.StatusResponse, added func(context.Cont
 		if o.members[id] == nil {
 			m.remove()
 			o.faults.addSilence(m)
-			o.faults.add(Left, id, 0)
 		}
 	}
 }
@@ -193,8 +196,12 @@ func (o *roster) faultsSoFar() faults {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	seen := append(faults{}, o.faults...)
-	for _, id := range slices.Sorted(maps.Keys(o.members)) {
-		seen.addSilence(o.members[id])
+	for _, id := range o.known {
+		if m := o.members[id]; m != nil {
+			seen.addSilence(m)
+		} else {
+			seen.add(Left, id, 0)
+		}
 	}
 	return seen
 }

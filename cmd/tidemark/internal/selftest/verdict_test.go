@@ -2,7 +2,9 @@ package selftest
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -105,6 +107,18 @@ func TestTheVerdictNamesItsFaults(t *testing.T) {
 		x.want(report, Pass, "; faults seen: ", follower.ID+" restarted")
 		shows(x, report, `{"kind":"restarted","node":"`+follower.ID+`","count":1}`, follower.ID+" restarted")
 	})
+}
+
+func TestASlowStatusInventsNoChangeOfMembers(t *testing.T) {
+	o := roster{ctx: t.Context()}
+	for _, other := range []string{"n2", "n3", "n2", "n3"} {
+		listed := &pb.StatusResponse{Members: []*pb.Member{{NodeId: "n1"}, {NodeId: other}}}
+		o.learnMembers(listed, func(context.Context, *member) {})
+	}
+	seen := slices.DeleteFunc(o.faultsSoFar(), func(f Fault) bool { return f.Kind == Silent })
+	if got := seen.String(); got != "faults seen: n3 joined, n2 left" {
+		t.Error(got)
+	}
 }
 
 // fading is a tail that receives until a time, and then calls after instead.
