@@ -95,7 +95,7 @@ func (r *run) reach(ctx context.Context, m *member, leave context.CancelFunc, ta
 		// The member's other tail is canceled whenever it is due to continue.
 		if a.Operation == "Tail" && !canceled(a.Err) {
 			r.observeTail(m.id, a.Err)
-			tail.excuse()
+			tail.streamFailed()
 		}
 	})
 	var problem error

@@ -22,6 +22,9 @@ const (
 	// silentReads is how many linearizable reads a node may answer while its open tail withholds a message. That takes
 	// at least five seconds. Counting reads leaves out the time in which the node is down, cut off or behind.
 	silentReads = 50
+	// silentTime takes the place of silentReads when a stream fails. The SDK gives up a stream without heartbeats after
+	// seven seconds, in which a distant node answers fewer reads.
+	silentTime = silentReads * readPause
 )
 
 // anyNode stands for the node of a tail that moves. The SDK does not say which node has sent an event.
@@ -36,10 +39,18 @@ type follower struct {
 	delivered [writers]atomic.Uint64
 
 	mu sync.Mutex
-	// owed has, for each timeline, the message that the tail must deliver next, and the reads since it became due.
-	owed [writers]struct{ message, reads uint64 }
+	// owed has the debt of each timeline.
+	owed [writers]debt
+	// The node has answered reads without a silence from serving until answered.
+	serving, answered time.Time
 	// silent says that the silence of this tail was counted.
 	silent bool
+}
+
+// debt is the message that a tail must deliver next, with the number of reads and the time since it became due.
+type debt struct {
+	message, reads uint64
+	since          time.Time
 }
 
 // newFollower begins after the messages that are acknowledged by now, so a new member does not send the whole run.
@@ -64,25 +75,44 @@ func (f *follower) lacks() (n uint64) {
 func (f *follower) nodeAnswered() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	now := time.Now()
+	if now.Sub(f.answered) >= silence {
+		f.serving = now
+	}
+	f.answered = now
 	for i, t := range f.r.timelines {
 		owed, next := &f.owed[i], f.delivered[i].Load()+1
 		if owed.message != next || uint64(t.last()) < next {
-			owed.message, owed.reads = next, 0
-		} else if owed.reads++; owed.reads >= silentReads && !f.silent {
-			f.silent = true
-			f.r.judge.find(Finding{
-				Kind: TailGap, Timeline: t.id, Message: next, Node: f.node,
-				Detail: fmt.Sprintf("a tail went silent before it, while the node answered %d reads", silentReads),
-			})
+			*owed = debt{message: next, since: now}
+		} else if owed.reads++; owed.reads >= silentReads {
+			f.findSilence(i)
 		}
 	}
 }
 
-// excuse is called when a stream or a subscription has failed. A tail that is refused is not silent.
-func (f *follower) excuse() {
+// streamFailed is called when a stream or a subscription has failed. A tail that is refused is not silent, unless it
+// was so before.
+func (f *follower) streamFailed() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	for i, owed := range f.owed {
+		withheld := min(f.answered.Sub(owed.since), f.answered.Sub(f.serving))
+		if owed.message == f.delivered[i].Load()+1 && withheld >= silentTime {
+			f.findSilence(i)
+		}
+	}
 	clear(f.owed[:])
+}
+
+// findSilence counts the silence of the tail once, at the i-th timeline. The caller holds mu.
+func (f *follower) findSilence(i int) {
+	if !f.silent {
+		f.silent = true
+		f.r.judge.find(Finding{
+			Kind: TailGap, Timeline: f.r.timelines[i].id, Message: f.owed[i].message, Node: f.node,
+			Detail: fmt.Sprintf("a tail went silent before it, while the node answered %d reads", f.owed[i].reads),
+		})
+	}
 }
 
 // run follows until ctx ends. It closes each tail after lifetime, and continues with a new one.
@@ -90,7 +120,7 @@ func (f *follower) run(ctx context.Context, c *client.Client, lifetime time.Dura
 	for ctx.Err() == nil {
 		stream, cancel := context.WithTimeout(ctx, lifetime)
 		if err := f.follow(stream, c); err != nil && stream.Err() == nil {
-			f.excuse()
+			f.streamFailed()
 			pause.For(ctx, retryPause)
 		}
 		cancel()

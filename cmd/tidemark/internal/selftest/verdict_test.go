@@ -135,16 +135,18 @@ func (s fading) RecvMsg(m any) error {
 	return s.after(s.ClientStream)
 }
 
+func withoutHeartbeats(s grpc.ClientStream) error {
+	<-s.Context().Done()
+	return status.FromContextError(s.Context().Err()).Err()
+}
+
 func TestFindsATailThatGoesSilent(t *testing.T) {
 	for name, after := range map[string]func(grpc.ClientStream) error{
 		"with heartbeats": func(grpc.ClientStream) error {
 			time.Sleep(time.Second)
 			return nil
 		},
-		"without heartbeats": func(s grpc.ClientStream) error {
-			<-s.Context().Done()
-			return status.FromContextError(s.Context().Err()).Err()
-		},
+		"without heartbeats": withoutHeartbeats,
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
 			x := newTrial(t, 1, rpctest.Options{})
@@ -156,6 +158,22 @@ func TestFindsATailThatGoesSilent(t *testing.T) {
 			x.want(x.run(nil), Fail, " 0 stale reads, 1 gaps in tails", "at n1: a tail went silent")
 		})
 	}
+}
+
+// Far from the node, the SDK replaces a stream without heartbeats before the node has answered silentReads reads.
+func TestFindsASilentTailOnASlowLink(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		x := newTrial(t, 1, rpctest.Options{})
+		x.Duration = 10 * time.Second
+		x.intercept(func(request, _ any, send func(any) error) error {
+			time.Sleep(150 * time.Millisecond)
+			return send(request)
+		})
+		x.wrapTails(func(s grpc.ClientStream) grpc.ClientStream {
+			return fading{s, time.Now().Add(time.Second), withoutHeartbeats}
+		})
+		x.want(x.run(nil), Fail, " 0 stale reads, 1 gaps in tails", "at n1: a tail went silent")
+	})
 }
 
 func TestARefusedTailIsNotSilent(t *testing.T) {
