@@ -51,7 +51,7 @@ func (s *Server) setHealth(ready error) {
 		serving = grpc_health_v1.HealthCheckResponse_NOT_SERVING
 	}
 	s.health.lastResort.Store(!s.service.Draining() &&
-		(errors.Is(ready, tidemark.ErrNoLeader) || errors.Is(ready, tidemark.ErrDiskFull)))
+		(errors.Is(ready, tidemark.ErrNoLeader) || errors.Is(ready, tidemark.ErrDiskFull)) && s.hasReplica())
 	s.departures.observe(serving == grpc_health_v1.HealthCheckResponse_SERVING)
 	s.health.SetServingStatus("", serving)
 	for _, service := range services {

@@ -29,6 +29,19 @@ type healthServer struct {
 	lastResort atomic.Bool
 }
 
+// hasReplica reports whether this node has the cluster's data to answer a local read from. A node that waits to be
+// added has none, and one that was removed learns of no further redaction.
+func (s *Server) hasReplica() bool {
+	if s.options.Store == nil || s.options.Store.Applied().Index == 0 {
+		return false
+	}
+	if s.options.MemberAddress == nil { // it stands aside for lack of space
+		return true
+	}
+	_, isMember := s.options.MemberAddress(s.options.NodeID)
+	return isMember
+}
+
 // Watch implements grpc_health_v1.HealthServer.
 func (h *healthServer) Watch(
 	request *grpc_health_v1.HealthCheckRequest, stream grpc_health_v1.Health_WatchServer,

@@ -1,6 +1,7 @@
 package rpc_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -151,6 +152,33 @@ func TestStockChannelAvoidsANodeThatIsNotReady(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Such a node would tell a local read that a timeline does not exist, or show what was redacted long ago.
+func TestANodeOutsideTheClusterIsNoLastResort(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := rpctest.Start(t, 3, rpctest.Options{})
+		removed := c.Followers()[0]
+		must(cluster(c.Leader()).RemoveMember(within(t), &pb.RemoveMemberRequest{NodeId: removed.ID}))(t)
+		for _, node := range []*rpctest.Node{c.Join("new"), removed} {
+			health := grpc_health_v1.NewHealthClient(node.Conn())
+			request := &grpc_health_v1.HealthCheckRequest{Service: pb.TimelineService_ServiceDesc.ServiceName}
+			until(t, node.ID+" knows that it is no member", func() bool {
+				reason := must(cluster(node).Status(within(t), &pb.StatusRequest{}))(t).GetNotServingReason()
+				return strings.Contains(reason, "waits to be added") || strings.Contains(reason, "not a member")
+			})
+			time.Sleep(time.Second) // health follows readiness at intervals
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			defer cancel()
+			watch := must(health.Watch(ctx, request))(t)
+			for reply, err := watch.Recv(); status.Code(err) != codes.DeadlineExceeded; reply, err = watch.Recv() {
+				if reply.GetStatus() != grpc_health_v1.HealthCheckResponse_NOT_SERVING {
+					t.Errorf("%s reports %v, %v", node.ID, reply, err)
+					break
+				}
+			}
+		}
+	})
 }
 
 // A call outside the policy does not wait for a node's offer.
