@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
 	"tidemark/client"
@@ -121,6 +122,22 @@ func TestTheBusiestOfTheClusterNeedNotLeadAtAnyNode(t *testing.T) {
 			if reason(err) != "INVALID_ARGUMENT" {
 				t.Errorf("%v: %v", request, err)
 			}
+		}
+	})
+}
+
+func TestEachImportedMessageIsAWrite(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		node := rpctest.Start(t, 1, rpctest.Options{}).Leader()
+		request := &pb.ImportRequest{Timeline: "old"}
+		for i := range 3 {
+			request.Items = append(request.Items, &pb.Message{
+				SeqId: uint64(i + 1), MessageId: fmt.Sprint(i), ServerTime: timestamppb.New(time.Now().Add(-time.Hour)),
+			})
+		}
+		must(timelines(node).Import(within(t), request))(t)
+		if got := loadsText(busiestAt(t, node.Conn(), 1).GetTimelines()...); got != "old 0/3" {
+			t.Errorf("the timelines are %s", got)
 		}
 	})
 }

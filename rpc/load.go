@@ -63,6 +63,8 @@ func appendTimelines(names []string, request any) []string {
 			return append(names, r.GetTimelines()...)
 		}
 		return append(names, r.GetTimeline())
+	case *tidemarkv1.ImportRequest:
+		return append(names, slices.Repeat([]string{r.GetTimeline()}, max(1, len(r.GetItems())))...)
 	case ofTimeline:
 		return append(names, r.GetTimeline())
 	case *tidemarkv1.AppendBatchRequest:
