@@ -97,8 +97,7 @@ func SentBy(sender string) ReadOption {
 	})
 }
 
-// Backward reads towards older messages. Combine it with [From], [FromID] or [FromTime]. Without a start, a
-// backward read by [FromClientTime] begins with the newest message.
+// Backward reads towards older messages. It starts at [From], [FromID] or [FromTime], or else at the newest message.
 func Backward() ReadOption {
 	return readOption(func(o *readOptions) { o.request.Direction = pb.Direction_DIRECTION_BACKWARD })
 }
@@ -187,8 +186,11 @@ func (defaults *options) forRead(opts []ReadOption) readOptions {
 	for _, option := range opts {
 		option.applyRead(&o)
 	}
-	if o.request.Start == nil && !o.selectsByClientTime() {
+	if o.request.Start == nil {
 		o.request.Start = startAt(1)
+		if o.backward() {
+			Newest(0).applyRead(&o)
+		}
 	}
 	return o
 }
@@ -228,10 +230,6 @@ func checkUint32(field string, n int) error {
 
 func (o *readOptions) backward() bool {
 	return o.request.GetDirection() == pb.Direction_DIRECTION_BACKWARD
-}
-
-func (o *readOptions) selectsByClientTime() bool {
-	return o.request.GetFromClientTime() != nil || o.request.GetToClientTime() != nil
 }
 
 // requestFor returns a new request, which the caller may change.

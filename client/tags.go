@@ -71,7 +71,7 @@ func WithSummaries() ReadOption {
 func (o *readOptions) filters() bool {
 	return len(o.request.GetTags()) > 0 || o.request.GetWithoutReactions() || o.request.GetWithoutReplies() ||
 		o.request.GetWithoutExpired() || o.request.GetMessagesOnly() || o.request.GetSender() != "" ||
-		o.request.GetWithoutRedacted() || o.selectsByClientTime()
+		o.request.GetWithoutRedacted() || o.request.GetFromClientTime() != nil || o.request.GetToClientTime() != nil
 }
 
 // TagQuery asks for the counts of up to 100 tags, and the summaries of up to 100 messages.

@@ -64,6 +64,8 @@ func TestBoundsOfARead(t *testing.T) {
 			{readOptions{from("m1"), back, xFrom}, "0 [] 0"},
 			{readOptions{to("m1"), xTo}, "0 [] 0"},
 			{readOptions{client.Newest(0), to("m7"), xTo}, "0 [m8 m9] 0"},
+			{readOptions{back, to("m7"), xTo}, "0 [m8 m9] 0"},
+			{readOptions{back, limit(2), client.WithoutRedacted()}, "0 [m7 m9] 6"},
 			{readOptions{client.From(2), client.To(3), xFrom, xTo}, "0 [m2 m3] 0"},
 			{readOptions{client.From(4), to("m3")}, "0 [] 0"},
 			{readOptions{client.FromTime(times[1]), client.ToTime(times[4]), xFrom, xTo}, "0 [m3 m4] 0"},

@@ -61,9 +61,8 @@ func parseStart(req *tidemarkv1.ReadRequest, r *query.Range) (err error) {
 	switch start := req.GetStart().(type) {
 	case nil:
 		r.Start, r.Seq = query.StartSeq, 1
-		byClientTime := req.GetFromClientTime() != nil || req.GetToClientTime() != nil
-		if byClientTime && req.GetDirection() == tidemarkv1.Direction_DIRECTION_BACKWARD {
-			r.Start = query.StartNewest
+		if req.GetDirection() == tidemarkv1.Direction_DIRECTION_BACKWARD {
+			r.Start, r.Seq = query.StartNewest, 0
 		}
 	case *tidemarkv1.ReadRequest_FromSeqId:
 		r.Start, r.Seq = query.StartSeq, tidemark.SeqID(start.FromSeqId)

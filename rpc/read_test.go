@@ -152,6 +152,7 @@ func testReadRanges(t *testing.T) {
 		want    query.Range
 	}{
 		{&pb.ReadRequest{}, query.Range{Seq: 1}},
+		{&pb.ReadRequest{Direction: back}, query.Range{Start: query.StartNewest, Direction: query.Backward}},
 		{&pb.ReadRequest{Start: &pb.ReadRequest_FromSeqId{FromSeqId: 5}}, query.Range{Seq: 5}},
 		{
 			&pb.ReadRequest{Start: &pb.ReadRequest_FromSeqId{FromSeqId: 5}, Direction: back},

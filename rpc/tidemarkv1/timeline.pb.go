@@ -1127,7 +1127,7 @@ func (x *AppendResponse) GetParticipantsVersion() uint64 {
 type ReadRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Where the page starts. None of them is the same as from_seq_id = 1, or as newest in a backward read by client time.
+	// Where the page starts. None of them is the same as from_seq_id = 1, or as newest in a backward read.
 	//
 	// Types that are valid to be assigned to Start:
 	//
