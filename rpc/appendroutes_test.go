@@ -3,6 +3,7 @@ package rpc_test
 import (
 	"cmp"
 	"context"
+	"io"
 	"time"
 
 	"google.golang.org/grpc"
@@ -37,7 +38,9 @@ func (c *secureCluster) appendRoutes(key signin.Credentials) map[string]appendRo
 	}
 	streamed := func(r *pb.AppendStreamRequest) string {
 		stream := must(api.AppendStream(ctx))(c.t)
-		must(0, cmp.Or(stream.Send(r), stream.CloseSend()))(c.t)
+		if err := cmp.Or(stream.Send(r), stream.CloseSend()); err != io.EOF { // Recv says why a stream has ended
+			must(0, err)(c.t)
+		}
 		reply, err := stream.Recv()
 		if err != nil { // a refusal that may be retried ends the stream
 			return reason(err)
