@@ -78,10 +78,14 @@ func TestSlowConnectionsLeaveOthersMoreThanOneMessage(t *testing.T) {
 	b := NewBudget(DefaultBudget, Shares{})
 	b.Open(nil).Add(Streamed, DefaultBudget/8*5-mib) // too little for any to be closed
 	a := b.Open(nil)
-	if !a.Take(Unread, mib) || !a.Take(Unread, mib) {
-		t.Error("a second request is refused")
+	for i := range 2 {
+		if !a.Take(Unread, mib) {
+			t.Errorf("request %d is refused", i+1)
+		}
 	}
-	if !a.tryReserve(mib, false) || !a.tryReserve(mib, false) {
-		t.Error("a second read waits")
+	for i := range 2 {
+		if !a.tryReserve(mib, false) {
+			t.Errorf("read %d waits", i+1)
+		}
 	}
 }
