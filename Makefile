@@ -94,9 +94,7 @@ NOT_RACED := jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemar
 STARTS_GOROUTINE := /^func / {split($$2, name, "[()]")} name[1] ~ /^Test/ && /^\t+go |\.Go.func/ {printf "|^%s$$", name[1]}
 RACED_IN_STORE = Beside|Concurrency|SharedHead|Pin|Wait|InstallReplaces|Outlives|ClosedStore$(shell \
 	awk '$(STARTS_GOROUTINE)' pebblestore/*_test.go fsm/*_test.go)
-# In Go 1.26 the timers of a bubble share one context of the detector, which crashes when two fire at once.
-RACE_GO = $(if $(filter go1.26%,$(shell go env GOVERSION)),GOTOOLCHAIN=go1.27.3)
-RACE_TEST = $(FEW_COLLECTIONS) CGO_ENABLED=1 $(RACE_GO) $(TEST) -race -tags pebblegozstd -timeout 30m $(TESTFLAGS)
+RACE_TEST = $(FEW_COLLECTIONS) CGO_ENABLED=1 $(TEST) -race -tags pebblegozstd -timeout 30m $(TESTFLAGS)
 RACED = $(shell go list $(PACKAGES) $(if $(filter ./...,$(PACKAGES)),| grep -vE '^tidemark/($(NOT_RACED))(/|$$)'))
 STORE := tidemark/pebblestore tidemark/fsm
 test-race: ## run the quick tests with the race detector; PACKAGES="./raftnode/..." (default: all); needs a C compiler

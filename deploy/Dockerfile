@@ -1,7 +1,7 @@
 # The image of `make dist`, for those who build with a container engine. From the root of the repository:
 #
 #     docker build -f deploy/Dockerfile -t tidemark .
-FROM --platform=$BUILDPLATFORM golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27 AS build
 ARG TARGETARCH
 COPY . /source
 RUN go run -C /source/deploy ./cmd/dist -source /source -root-of linux/$TARGETARCH -out /image

@@ -2,7 +2,7 @@
 // libraries that they ask for, not with those of the SDK that drives them.
 module tidemark/bench/servers
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/nats-io/nats-server/v2

@@ -142,7 +142,7 @@ func decode(field string, text []byte, into any) error {
 		for name := range strings.FieldsFuncSeq(wrong.Field, func(r rune) bool { return r == '.' }) {
 			field += "." + jsonName(name)
 		}
-		if cause := errors.Unwrap(wrong); cause != nil { // from Go 1.27 on, such as bad base64
+		if cause := errors.Unwrap(wrong); cause != nil { // such as bad base64
 			return tidemark.Invalid(field, "cannot be this %.64s: %.200v", wrong.Value, cause)
 		}
 		return tidemark.Invalid(field, "cannot be this %.64s", wrong.Value)

@@ -1,7 +1,7 @@
 // helm, in a module of its own: it needs other versions of libraries than the tools in ../go.mod.
 module tidemark/tools/helm
 
-go 1.26.0
+go 1.27.0
 
 tool helm.sh/helm/v4/cmd/helm
 

@@ -1,7 +1,7 @@
 // gremlins and the program that runs its mutants, in a module of their own: the product depends on neither.
 module tidemark/tools/mutants
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/go-gremlins/gremlins/cmd/gremlins
 

@@ -1,7 +1,7 @@
 // promtool, in a module of its own: it needs other versions of libraries than the tools in ../go.mod.
 module tidemark/tools/promtool
 
-go 1.26.7
+go 1.27.0
 
 tool github.com/prometheus/prometheus/cmd/promtool
 

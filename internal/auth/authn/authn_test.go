@@ -47,7 +47,7 @@ func jwks(keys map[string]crypto.Signer) []byte {
 	var set jwkset.JWKSMarshal
 	for id, key := range keys {
 		options := jwkset.JWKOptions{Metadata: jwkset.JWKMetadataOptions{KID: id}}
-		set.Keys = append(set.Keys, must.Get(jwkset.NewJWKFromKey(key.Public(), options)).Marshal())
+		set.Keys = append(set.Keys, must.Get(jwkset.NewJWKFromKey(key.Public(), options)).MarshalPublic())
 	}
 	return must.Get(json.Marshal(set))
 }

@@ -221,8 +221,8 @@ func (k *issuerKeys) addJWK(text []byte) {
 	default:
 		var parsed jwkset.JWK
 		parsed, err = jwkset.NewJWKFromMarshal(jwkset.JWKMarshal{
-			KTY: jwkset.KTY(jwk.Kty), CRV: jwkset.CRV(jwk.Crv), N: jwk.N, E: jwk.E, X: jwk.X, Y: jwk.Y,
-		}, jwkset.JWKMarshalOptions{}, jwkset.JWKValidateOptions{})
+			KTY: jwkset.Kty(jwk.Kty), CRV: jwkset.Crv(jwk.Crv), N: jwk.N, E: jwk.E, X: jwk.X, Y: jwk.Y,
+		}, jwkset.JWKReadOptions{})
 		key = parsed.Key()
 	}
 	k.add(jwk.Kid, usualName(jwk.Alg), key, err)

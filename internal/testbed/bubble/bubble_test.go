@@ -49,8 +49,7 @@ func TestOtherTestsGetTheKernel(t *testing.T) {
 	}
 }
 
-// With the race detector of Go 1.26 this crashes nearly always, and a test of a cluster only rarely.
-// If it does, run the tests as `make test-race` does: with a later Go.
+// A race detector that cannot bear this crashes here nearly always, and in a test of a cluster only rarely.
 func TestTimersFireOnSeveralThreadsAtOnce(t *testing.T) {
 	RunAlone(t, func(t *testing.T) {
 		began := time.Now()
