@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"strings"
 	"time"
@@ -57,7 +58,11 @@ func call(do func(*http.Request, request) (any, error)) http.HandlerFunc {
 		defer cancel()
 		result, err := do(r.WithContext(ctx), body)
 		if err != nil {
-			http.Error(w, err.Error(), statusOf(err))
+			refused := refusalOf(err)
+			if refused.status >= http.StatusInternalServerError {
+				slog.Error("a call of the chat failed", "path", r.URL.Path, "error", err)
+			}
+			http.Error(w, refused.text, refused.status)
 			return
 		}
 		reply(w, result)
@@ -79,20 +84,25 @@ func bearer(r *http.Request) string {
 	return strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")
 }
 
-// statusOf takes a refusal by the cluster for a fault of the setup: it is about the backend's rights, not the caller's.
-func statusOf(err error) int {
+// refusalOf returns what a user may read of an error. The cluster's own text has addresses and principals.
+// A denial by the cluster is a fault of the setup: it is about the backend's rights, not the caller's.
+func refusalOf(err error) *refusal {
 	if refused, ok := errors.AsType[*refusal](err); ok {
-		return refused.status
+		return refused
+	}
+	if invalid, ok := errors.AsType[*tidemark.InvalidError](err); ok {
+		return &refusal{http.StatusBadRequest, invalid.Error()}
 	}
 	switch {
 	case errors.Is(err, tidemark.ErrInvalid):
-		return http.StatusBadRequest
+		return &refusal{http.StatusBadRequest, "the request is not valid"}
 	case errors.Is(err, tidemark.ErrMessageNotFound):
-		return http.StatusNotFound
+		return &refusal{http.StatusNotFound, "this message does not exist"}
 	case errors.Is(err, tidemark.ErrPermissionDenied) && strings.Contains(err.Error(), "cannot be delivered"):
-		return http.StatusForbidden // a block has no reason of its own, by which it could be told
+		// A block has no reason of its own, by which it could be told.
+		return &refusal{http.StatusForbidden, "this cannot be delivered"}
 	}
-	return http.StatusServiceUnavailable
+	return &refusal{http.StatusServiceUnavailable, "the chat is not available right now, so try again later"}
 }
 
 func reply(w http.ResponseWriter, result any) {

@@ -79,7 +79,9 @@ func testBlocks(s site) {
 	s.want(http.StatusForbidden, bix, "timer", `{"conversation": %q, "seconds": 1}`, direct)
 	s.want(http.StatusForbidden, bix, "conversations", `{"title": "Offers", "members": ["bo"]}`)
 	id := s.ok(bix, "conversations", `{"title": "Offers", "members": ["bay"]}`)
-	s.want(http.StatusForbidden, bix, "members", toBo, id)
+	if text := s.want(http.StatusForbidden, bix, "members", toBo, id); string(text) != "this cannot be delivered\n" {
+		s.Errorf("the blocked user reads %q", text)
+	}
 	s.ok(s.signIn("bay"), "members", toBo, id)
 }
 
