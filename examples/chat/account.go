@@ -10,11 +10,11 @@ import (
 
 // signOut signs one device of the caller out for good, or all that are signed in now if the request names none.
 func (b *Backend) signOut(ctx context.Context, caller tidemark.Principal, r request) (any, error) {
-	if b.config.Callers == nil {
-		return nil, forbidden("a cluster without certificates signs nobody out")
-	}
 	subscriptions := tidemark.TimelineID(subscriptionPrefix + caller)
 	if r.Device == "" {
+		if b.config.Callers == nil {
+			return nil, forbidden("a cluster without certificates signs out only one device at a time")
+		}
 		if _, err := b.cluster.Access().RevokePrincipal(ctx, caller); err != nil {
 			return nil, err
 		}
@@ -23,11 +23,22 @@ func (b *Backend) signOut(ctx context.Context, caller tidemark.Principal, r requ
 	if err := validateDevice(r.Device); err != nil {
 		return nil, err
 	}
-	if _, err := b.cluster.Access().SignOut(ctx, caller, r.Device); err != nil {
+	if err := b.revoke(ctx, caller, r.Device); err != nil {
 		return nil, err
 	}
 	_, err := b.cluster.UpdateTimeline(ctx, subscriptions, nil, r.Device)
 	return "", err
+}
+
+// revoke ends the session and the tokens of a device. A cluster with certificates also ends its connections. One
+// without them knows no tokens, so the backend keeps a record.
+func (b *Backend) revoke(ctx context.Context, user tidemark.Principal, device string) (err error) {
+	if b.config.Callers == nil {
+		_, err = b.cluster.UpdateTimeline(ctx, deviceRecord(user, device), map[string]string{"revoked": "true"})
+	} else {
+		_, err = b.cluster.Access().SignOut(ctx, user, device)
+	}
+	return err
 }
 
 // deleteAccount signs the caller out everywhere, and has the cluster erase it. Its bans stay.

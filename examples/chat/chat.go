@@ -15,6 +15,7 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"tidemark"
@@ -119,7 +120,10 @@ func withPolicy(c Config, next http.Handler) http.Handler {
 		"form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; connect-src 'self'"
 	for _, address := range strings.Fields(strings.Join(c.Gateways, " ") + " " + c.SearchURL) {
 		if u, err := url.Parse(address); err == nil && u.Host != "" {
-			policy += " " + u.Scheme + "://" + u.Host
+			// A gateway serves WebSockets and Server-Sent Events at one address.
+			for _, scheme := range slices.Compact([]string{strings.Replace(u.Scheme, "ws", "http", 1), u.Scheme}) {
+				policy += " " + scheme + "://" + u.Host
+			}
 		}
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

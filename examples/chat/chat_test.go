@@ -231,7 +231,7 @@ func testBadInput(s site) {
 	}
 	w := s.serve(httptest.NewRequest("GET", origin+"/", nil))
 	policy := w.Header().Get("Content-Security-Policy")
-	if w.Code != http.StatusOK || !strings.HasSuffix(policy, "connect-src 'self' ws://127.0.0.1:7405") {
+	if w.Code != http.StatusOK || !strings.HasSuffix(policy, "connect-src 'self' http://127.0.0.1:7405 ws://127.0.0.1:7405") {
 		s.Errorf("the page has status %d and the policy %q", w.Code, policy)
 	}
 }

@@ -19,6 +19,10 @@ func userRecord(user tidemark.Principal) tidemark.TimelineID {
 	return tidemark.TimelineID(recordPrefix + "users/" + user)
 }
 
+func deviceRecord(user tidemark.Principal, device string) tidemark.TimelineID {
+	return userRecord(user) + "/" + tidemark.TimelineID(device)
+}
+
 func banRecord(id tidemark.TimelineID, user tidemark.Principal) tidemark.TimelineID {
 	return recordPrefix + "bans/" + id + "/" + tidemark.TimelineID(user)
 }

@@ -73,7 +73,11 @@ func (b *Backend) verify(ctx context.Context, token string) (tidemark.Principal,
 	}
 	user := tidemark.Principal(b.prefix + c.Subject)
 	if b.config.Callers == nil {
-		return user, nil
+		record, err := b.attributes(ctx, deviceRecord(user, c.Device))
+		if record["revoked"] != "" {
+			return "", errSignedOut
+		}
+		return user, err
 	}
 	who, err := b.config.Callers.Access().WhoAmI(context.WithValue(ctx, callerToken{}, token))
 	switch {

@@ -4,10 +4,15 @@ import { SignedOut } from "@tidemark/device";
 
 async function call<T>(path: string, body?: object, bearer?: string): Promise<T> {
   const headers = bearer ? { Authorization: "Bearer " + bearer } : undefined;
-  const response = await fetch("api/" + path, body && { method: "POST", headers, body: JSON.stringify(body) });
-  if (response.status === 401) throw new SignedOut("This device was signed out. Wipe it, and sign in again.");
-  if (!response.ok) throw new Error(await response.text());
-  return response.json();
+  const request = body && { method: "POST", headers, body: JSON.stringify(body), signal: AbortSignal.timeout(20_000) };
+  const response = await fetch("api/" + path, request).catch(() => undefined);
+  if (response?.ok) return response.json();
+  if (response?.status === 401) throw new SignedOut("This device was signed out. Wipe it, and sign in again.");
+  // Any other failure may be a proxy's, whose text is not written for users.
+  const refused = response && response.status < 500 && response.headers.get("Content-Type")?.startsWith("text/plain");
+  if (!refused) throw new Error("The server cannot be reached. Try again later.");
+  const text = (await response.text()).trim();
+  throw new Error(`${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
 }
 
 /** Returns the URLs of the gateways. */
@@ -46,6 +51,13 @@ export class Backend {
 
   /** Returns a new token, which gateways, the search server and the backend accept for some minutes. */
   readonly token = (): Promise<string> => call("token", {}, this.session);
+
+  /** Ends the session of a device, its tokens and its connections. It succeeds if they have ended already. */
+  async signOut(device: string): Promise<void> {
+    await this.#call("sign-out", { device }).catch((error) => {
+      if (!(error instanceof SignedOut)) throw error;
+    });
+  }
 
   /** Returns the id. */
   create(conversation: NewConversation): Promise<string> {

@@ -1,4 +1,4 @@
-import { DeviceError } from "@tidemark/device";
+import { DeviceError, events, webSocket } from "@tidemark/device";
 import * as backend from "./backend.js";
 import { find, onSubmit, submit } from "./dom.js";
 import { Pane } from "./pane.js";
@@ -6,6 +6,10 @@ import { onNotificationClick } from "./push.js";
 import { nextDevice, observeSeats, putSeat, seats } from "./roster.js";
 
 const gateways = await backend.gateways();
+// Server-Sent Events pass networks that let no WebSocket through.
+const dialer = () => (new URLSearchParams(location.search).has("sse")
+  ? events(gateways.map((url) => url.replace(/^ws/, "http")))
+  : webSocket(gateways));
 const panes = new Map<string, Pane>();
 const form = find<HTMLFormElement>(document, "#sign-in");
 const add = find(document, "#add");
@@ -57,7 +61,7 @@ observeSeats(() => {
   }
   for (const seat of all) {
     if (!panes.has(seat.device)) {
-      const pane = new Pane(seat, gateways, showBadge);
+      const pane = new Pane(seat, dialer(), showBadge);
       panes.set(seat.device, pane);
       form.before(pane.element);
     }

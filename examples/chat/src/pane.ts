@@ -1,4 +1,4 @@
-import { openShared, textOf, userOf, webSocket, type Dialer, type Event, type Phase } from "@tidemark/device";
+import { openShared, textOf, userOf, type Dialer, type Event, type Phase } from "@tidemark/device";
 import { Account } from "./account.js";
 import { Backend, signIn } from "./backend.js";
 import { showCreate, showMembers } from "./dialogs.js";
@@ -22,13 +22,13 @@ export class Pane {
   #cut = false;
   #frame = 0;
 
-  constructor(readonly seat: Seat, gateways: string[], readonly showBadge: () => void) {
+  constructor(readonly seat: Seat, dial: Dialer, readonly showBadge: () => void) {
     const name = `${seat.user}’s ${seat.device.split("-")[0]}`;
     this.element.ariaLabel = this.#find("h2").textContent = name;
     const network = this.#find<HTMLInputElement>(".network");
     network.onchange = () => setCut(seat.device, !network.checked);
     this.#find(".sign-out").onclick = () => this.#signOut();
-    this.#open(webSocket(gateways)).catch((error) => setText(this.#find(".trouble"), error.message));
+    this.#open(dial).catch((error) => setText(this.#find(".trouble"), error.message));
   }
 
   /** Follows the switches of the network and of notifications, which any tab may have moved. */
@@ -166,6 +166,14 @@ export class Pane {
     if (unsent && !confirm(`Sign out, and lose what this device has not sent (${unsent})?`)) return;
     const { user, device, credentials } = this.seat;
     if (this.#notifications?.on) await this.#notifications.turnOff().catch(console.warn);
+    // Disconnecting reports the last read marks, which the cluster would refuse afterwards.
+    await account?.device.setOnline(false).catch(() => {});
+    try {
+      if (credentials) await new Backend(credentials.session).signOut(device);
+    } catch {
+      const question = "The server cannot be reached, so the session cannot be ended. Wipe this device anyway?";
+      if (!confirm(question)) return account?.device.setOnline(!this.#cut);
+    }
     await account?.device.logout().catch(() => {}); // a store that has failed is deleted all the same
     indexedDB.deleteDatabase(`tidemark/${credentials?.principal ?? user}#${device}`);
     removeSeat(device);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { eventually, Pane } from "./pane.js";
+import { eventually, Pane, patience } from "./pane.js";
 import { checkAccessibility, cluster, desktop, group, phone, script, shoot, useChat, visit } from "./visit.js";
 
 useChat("--secure", "--search", "--nodes", "1");
@@ -175,6 +175,42 @@ test("the cluster refuses what the page does not offer", async (t) => {
   await pane.open("Club");
   await pane.has("ned left");
   await pane.shows(".notice", "ned created the group");
+});
+
+test("signing out ends the session, its tokens and its connections, or asks if it cannot", async (t) => {
+  const page = await visit(t);
+  const answer = page.waitForResponse(/api\/token/);
+  const laptop = await Pane.signIn(page, "rex");
+  const token = await (await answer).json();
+  const listen = () => fetch(cluster.gateways[0].address + "/v1/events?timeline=inbox/user:rex",
+    { headers: { Authorization: "Bearer " + token }, signal: AbortSignal.timeout(patience) });
+  const stream = await listen();
+  assert.equal(stream.status, 200);
+  const mobile = await Pane.signIn(page, "rex");
+  await page.route(/api\/sign-out/, (route) => route.fulfill({ status: 502 }), { times: 1 });
+  const asked = page.waitForEvent("dialog").then(async (dialog) => (await dialog.dismiss(), dialog.message()));
+  await laptop.button("Sign out and wipe this device").click();
+  assert.match(await asked, /the session cannot be ended/);
+  for (const pane of [laptop, mobile]) await pane.shows(".phase", "Online");
+
+  assert.equal(await laptop.signOut(), 401);
+  await stream.text(); // the gateway ends it
+  assert.equal((await listen()).status, 401);
+  await new Pane(page, 0).create("rex", "Still here");
+});
+
+test("a user who is added later is no reader of earlier messages", async (t) => {
+  const page = await visit(t);
+  const [sam, tia] = await group(page, "Late", "sam", "tia");
+  await tia.button("Back to the conversations").click();
+  await sam.send("early");
+  await sam.shows(".state", "Delivered");
+  await sam.add("absent");
+  await page.reload();
+  await sam.shows(".presence", "3 members, 2 online");
+  await sam.shows(".state, .receipt", "Delivered");
+  await tia.open("Late");
+  await sam.shows(".receipt", "Read by 1 of 1tia");
 });
 
 test("a lost device is signed out, and the user's other one goes on", async (t) => {

@@ -146,6 +146,21 @@ export class Pane {
     await this.page.locator("dialog[open]").waitFor({ state: "hidden" });
   }
 
+  /** Waits until the box has a text. */
+  holds(text) {
+    return eventually(() => this.input.inputValue(), text);
+  }
+
+  /** Returns the status with which the backend now answers the session that the device had. */
+  async signOut() {
+    const index = await this.root.evaluate((pane) => [...document.querySelectorAll(".device")].indexOf(pane));
+    const seats = await this.page.evaluate(() => JSON.parse(localStorage["chat.devices"]));
+    await this.button("Sign out and wipe this device").click();
+    await eventually(() => this.page.locator(".device").count(), seats.length - 1);
+    const headers = { Authorization: "Bearer " + seats[index].credentials.session };
+    return (await fetch(new URL("api/token", this.page.url()), { method: "POST", headers, body: "{}" })).status;
+  }
+
   async setNetwork(on) {
     await this.root.getByRole("switch").setChecked(on);
     await eventually(() => this.root.getAttribute("data-phase"), on ? "online" : "offline");
