@@ -163,7 +163,7 @@ func testStaleDecision(s site) {
 		d.notice = notice("kim removed lee")
 		return d, r.need(UserPrefix+"kim", tidemark.Moderator)
 	})
-	if statusOf(err) != http.StatusForbidden {
+	if refusalOf(err).status != http.StatusForbidden {
 		s.Errorf("got %v", err)
 	}
 	s.wantMembers(id, "lee:moderator")

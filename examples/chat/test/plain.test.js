@@ -49,6 +49,7 @@ test("a file goes from one browser to another through the bucket, until its mess
   const { outputFiles: [bundle] } = await build({ stdin, bundle: true, write: false, globalName: "app" });
   await page.addScriptTag({ content: bundle.text });
   await page.evaluate(async ([gateway, conversation, upload]) => {
+    const { app } = globalThis;
     const device = await app.openShared({ user: "cy", device: "script", dial: app.webSocket(gateway) });
     await app.sendFile(device, conversation, new File(["soup & bread"], "menu.txt"), upload);
   }, [cluster.gateways[0].address, conversation, await (await ask("upload", cy, { conversation })).json()]);
