@@ -1,14 +1,8 @@
-# The Node.js SDK. sdk/sdk.mk includes this file, and defines the SDK_ variables. It needs Node.js 20.19 or later.
+# The Node.js SDK. sdk/sdk.mk includes this file, and defines the SDK_ variables. It needs Node.js 26 or later.
 
 NODE_SDK := $(CURDIR)/sdk/node
 NODE_TOOLS := sdk/node/node_modules/.installed
 NODE_BUILT := sdk/node/dist/index.js
-
-# The oldest release of the package's range that conda-forge has. Without micromamba, the host project runs on the
-# Node.js in PATH.
-NODE_OLDEST_VERSION := 20.19.3
-NODE_FROM_CONDA := $(CACHE)/nodejs-$(NODE_OLDEST_VERSION)/bin/node
-NODE_OLDEST ?= $(if $(shell command -v micromamba),$(NODE_FROM_CONDA),$(shell command -v node))
 
 .PHONY: test-node sdk-node-lint sdk-node-check sdk-node-gate sdk-node-package sdk-node-driver sdk-node-bug
 
@@ -18,10 +12,6 @@ test-node: build sdk-node-check sdk-node-gate ## check the Node.js SDK, and run 
 $(NODE_TOOLS): sdk/node/package-lock.json
 	cd sdk/node && npm ci --no-audit --no-fund --ignore-scripts --loglevel error
 	touch $@
-
-$(NODE_FROM_CONDA):
-	micromamba create --yes --quiet --prefix $(@:/bin/node=) --override-channels --channel conda-forge \
-		nodejs=$(NODE_OLDEST_VERSION)
 
 # This generates the protocol's code, which is not committed, and checks the types.
 $(NODE_BUILT): $(NODE_TOOLS) $(wildcard sdk/node/src/*.ts) sdk/node/tsconfig.json sdk/node/buf.gen.yaml \
@@ -47,9 +37,9 @@ sdk-node-gate: $(NODE_BUILT) $(SDK_RELEASED)/node.api
 	sdk/compare-api $(SDK_RELEASED)/node.api $(SDK_BUILD)/node.api
 
 # The tests of the release against a cluster are a program that must keep working.
-sdk-node-package: $(NODE_BUILT) $(SDK_RELEASED)/node.api $(NODE_OLDEST)
-	cd sdk/node && scripts/check-package.sh $(NODE_OLDEST)
-	cd sdk/node && $(NODE_OLDEST) --test --test-timeout=300000 scenarios/*.test.js
+sdk-node-package: $(NODE_BUILT) $(SDK_RELEASED)/node.api
+	cd sdk/node && scripts/check-package.sh
+	cd sdk/node && node --test --test-timeout=300000 scenarios/*.test.js
 	node --test $(SDK_RELEASED)/sdk/node/scenarios/cluster.test.js
 
 # node-driver writes the driver into the directory $1, for the SDK in $2.

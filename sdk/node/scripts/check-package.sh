@@ -1,11 +1,10 @@
 #!/bin/sh
 # Packs the compiled SDK, and installs the tarball in two projects outside the checkout. An empty one runs the README's
-# program and test. That in hosts has the oldest dependencies that the package allows, and runs on the Node.js whose
-# program is $1. Run it in sdk/node, with a cluster at TIDEMARK_ENDPOINTS and the binary in TEST_TIDEMARK_BINARY.
+# program and test. That in hosts has the oldest dependencies that the package allows.
+# Run it in sdk/node, with a cluster at TIDEMARK_ENDPOINTS and the binary in TEST_TIDEMARK_BINARY.
 set -eu
 : "${TIDEMARK_ENDPOINTS:?must name the nodes of a running cluster}" "${TEST_TIDEMARK_BINARY:?must name the binary}"
 sdk=$PWD
-oldest_node=$1
 projects=$(mktemp -d)
 trap 'rm -rf "$projects"' EXIT
 
@@ -37,14 +36,14 @@ oldest=$(node -p 'Object.entries(require(process.argv[1]).dependencies)
 	.map(([name, range]) => name + "@" + range.replace("^", "")).join(" ")' "$sdk/package.json")
 # shellcheck disable=SC2086 # It is a list.
 install --save-exact $oldest
-echo "node: the host project has Node.js $("$oldest_node" --version) and $oldest"
-"$oldest_node" node_modules/jest/bin/jest.js --no-cache jest.test.cjs
-"$oldest_node" --test both.test.cjs
+echo "node: the host project has $oldest"
+node node_modules/jest/bin/jest.js --no-cache jest.test.cjs
+node --test both.test.cjs
 # TypeScript 5.0 does not understand the declarations of Node.js itself.
 commonjs='--strict --module commonjs --target es2020 --types node'
 # shellcheck disable=SC2086 # It is a list.
 node node_modules/typescript-5.0/bin/tsc $commonjs --noEmit --skipLibCheck typed.ts
 # shellcheck disable=SC2086
 node node_modules/typescript/bin/tsc $commonjs typed.ts
-"$oldest_node" typed.js >output
+node typed.js >output
 grep '^redacted 1 of 3 members$' output
