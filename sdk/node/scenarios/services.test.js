@@ -52,7 +52,7 @@ async function listen(accept) {
 }
 
 async function newClient(token, options) {
-  const tls = { ca: await readFile(cluster.ca_file), serverName: "localhost" };
+  const tls = { ca: await readFile(cluster.ca_file) };
   const addresses = { endpoints: cluster.endpoints, searchEndpoints: cluster.search_endpoints };
   const client = new Client({ ...addresses, tls, token, timeoutMs: 60_000, stallTimeoutMs: 30_000, ...options });
   cleanups.push(() => client.close());
@@ -76,6 +76,20 @@ before(async () => {
 
 after(async () => {
   for (const cleanup of cleanups.reverse()) await cleanup();
+});
+
+test("a node's certificate must have the address of the endpoint, or the server name", async () => {
+  const ca = await readFile(cluster.ca_file);
+  assert.match(cluster.endpoints[0], /^127\.0\.0\.1:/);
+  for (const serverName of [undefined, "localhost", "127.0.0.1"]) {
+    const client = await newClient(backendKey, { tls: { ca, serverName } });
+    assert.equal((await client.call("whoAmI", {})).principal, "backend");
+  }
+  for (const serverName of ["other.test", "127.0.0.2"]) {
+    const refused = new AbortController();
+    const client = await newClient(backendKey, { tls: { ca, serverName }, onRetry: (error) => refused.abort(error) });
+    await assert.rejects(client.call("whoAmI", {}, { signal: refused.signal }), /does not match certificate/);
+  }
 });
 
 test("each service answers, although an endpoint is dead", async () => {

@@ -1,6 +1,8 @@
 // The connections to the nodes: which node to ask, with which credentials, and when to ask again.
 
 import { setMaxListeners } from "node:events";
+import { isIP } from "node:net";
+import { checkServerIdentity } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import { ClosedError, type TidemarkError, UnauthenticatedError, UnavailableError } from "./errors.js";
 import { Failure, fromRpc, invalid, silence, TokenFailure } from "./failure.js";
@@ -193,11 +195,7 @@ export class Nodes {
     }
     this.checkTls(token);
     if (tls && !tls.cert !== !tls.key) throw invalid("tls", "must have both cert and key, or neither");
-    const credentials = tls
-      ? grpc.credentials.createSsl(pem("ca", tls.ca), pem("key", tls.key), pem("cert", tls.cert))
-      : grpc.credentials.createInsecure();
-    const channel = { ...channelOptions, ...(tls?.serverName && { "grpc.ssl_target_name_override": tls.serverName }) };
-    this.dial = (address) => new Node(address, new TimelineServiceClient(`dns:${address}`, credentials, channel));
+    this.dial = (address) => new Node(address, stubOf(address, tls));
     this.streamPatienceMs = Math.min(Math.max(stallTimeoutMs, 1000), 5000);
     for (const address of addresses) {
       this.all.splice(Math.floor(Math.random() * (this.all.length + 1)), 0, this.dial(address));
@@ -317,6 +315,20 @@ export function isToken(token: unknown): token is string {
 
 export function malformedToken(): UnauthenticatedError {
   return new UnauthenticatedError(`the token must be ASCII text without spaces, of 1 to ${maxTokenBytes} bytes`);
+}
+
+function stubOf(address: string, tls: Tls | undefined): TimelineServiceClient {
+  const target = `dns:${address}`;
+  if (!tls) return new TimelineServiceClient(target, grpc.credentials.createInsecure(), channelOptions);
+  const name = tls.serverName || address.replace(/^\[|\]?:\d+$/g, "");
+  // grpc-js always sends a server name, and Node.js refuses an IP address as one. So the handshake then has a name that
+  // no host can have, and the certificate must still have the address.
+  const sentName = isIP(name) ? "ip.invalid" : name;
+  const credentials = grpc.credentials.createSsl(pem("ca", tls.ca), pem("key", tls.key), pem("cert", tls.cert), {
+    checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+  });
+  const options = { ...channelOptions, "grpc.ssl_target_name_override": sentName };
+  return new TimelineServiceClient(target, credentials, options);
 }
 
 function pem(name: string, content: string | Buffer | undefined): Buffer | null {
