@@ -12,7 +12,6 @@ import { isDeepStrictEqual } from "node:util";
 import { Device, Memory, textOf, webSocket, type Unsubscribe, type Window } from "@tidemark/device";
 import WebSocket from "ws";
 import { startCluster } from "../build/cluster.js";
-import { Locks } from "../build/locks.js";
 import { root, until } from "../build/support.js";
 import { sendFile } from "./recipes/attachments.js";
 import { linesWithoutBlocked, setBlocked } from "./recipes/blocking.js";
@@ -86,7 +85,6 @@ test("a notice of the backend has a text for some users, and that of a user has 
 });
 
 test("a device signs in after a failure of the backend, and stops when its session ends", async (t) => {
-  Object.defineProperty(globalThis, "navigator", { value: { locks: new Locks().of("tab") } });
   Object.defineProperty(globalThis, "WebSocket", { value: TrustingSocket });
   const answers = [new Response("", { status: 503 }), new Response(tokenOf("carol"))];
   t.mock.method(globalThis, "fetch", async () => answers.shift() ?? new Response("", { status: 401 }));

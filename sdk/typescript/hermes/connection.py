@@ -1,6 +1,6 @@
 """Serves one connection to an SQLite file, with a line of JSON for each call and each answer.
 
-Node 20 has no SQLite, and builds for WebAssembly have no real locks. A test can also kill this process.
+A test can kill this process, and limit the size of its files for one call. Node has no setrlimit for that.
 """
 
 import json

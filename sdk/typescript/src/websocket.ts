@@ -19,7 +19,7 @@ export interface Socket {
 
 /**
  * Returns a Dialer that connects by WebSocket to a gateway such as https://chat.example.com, or to several in
- * turn. Node 20 has no WebSocket: pass that of the package ws.
+ * turn. The second argument replaces the platform's WebSocket.
  */
 export function webSocket(
   gateways: string | readonly string[],

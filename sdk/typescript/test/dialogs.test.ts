@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
 import { badge, Device, events, Memory, webSocket, type Dialer, type Timeline } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { startProxy } from "./proxies.js";
 import { nowhere, until } from "./support.js";
@@ -59,7 +58,7 @@ async function devicesAgree(t: TestContext, dial: Dialer): Promise<void> {
   }
 }
 
-test("settings and totals agree by WebSocket", (t) => devicesAgree(t, webSocket(cluster.gateway, WebSocket)));
+test("settings and totals agree by WebSocket", (t) => devicesAgree(t, webSocket(cluster.gateway)));
 
 test("settings and totals agree by events", (t) => devicesAgree(t, events(cluster.gateway)));
 

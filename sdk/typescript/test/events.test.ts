@@ -43,7 +43,7 @@ async function holdsEveryLimit(t: TestContext, dial: Dialer): Promise<void> {
   const { user, device, log, breaks, sees, hears } = await open(t, dial, followed);
   await device.watch(watched, followed.slice(0, 32));
   await hears(watched.at(-1)!, 0);
-  const friend = await open(t, webSocket(cluster.gateway, WebSocket), [], watched.at(-1));
+  const friend = await open(t, webSocket(cluster.gateway), [], watched.at(-1));
   await hears(friend.user, 1);
   for (const timeline of [followed[0]!, followed.at(-1)!]) {
     await device.send(timeline, { payload: "out" });

@@ -2,14 +2,13 @@ import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
 import { Device, DeviceError, Memory, textOf, toBase64, webSocket } from "@tidemark/device";
 import type { Batch, Dialer, Options, Status, Window, wire } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Stage } from "./stage.js";
 import { Log, nowhere, until } from "./support.js";
 
 const cluster = await startCluster();
 after(cluster.stop);
-const socket = webSocket(cluster.gateway, WebSocket);
+const socket = webSocket(cluster.gateway);
 
 /** File is a store on a disk that may be full, with a lock that another process may take. */
 class File extends Memory {

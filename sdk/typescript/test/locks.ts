@@ -1,4 +1,5 @@
-// Node 20 has no Web Locks. These follow https://w3c.github.io/web-locks/ as far as the package uses them.
+// Web Locks for several pages in one thread, each of which a test can freeze. Those of Node have one client for each
+// thread. These follow https://w3c.github.io/web-locks/ as far as the package uses them.
 
 import { setMaxListeners } from "node:events";
 
@@ -18,7 +19,7 @@ export class Locks {
   #pending: Claim[] = [];
 
   /** Returns navigator.locks for one page. `task` runs something on its event loop. */
-  of(clientId: string, task: (run: () => void) => void = setImmediate) {
+  of(clientId: string, task: (run: () => void) => void) {
     return {
       request: (name: string, ...args: [Callback] | [LockOptions, Callback]) => {
         const [options, callback] = args.length === 2 ? args : [{}, args[0]];

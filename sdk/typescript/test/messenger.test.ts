@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { after, describe, test, type TestContext } from "node:test";
 import { Device, events, Memory, mentionTag, textOf, threadTag, toBase64, webSocket } from "@tidemark/device";
 import type { Dialer, Event, Timeline, View, Window, wire } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Log, nowhere, until, version1 } from "./support.js";
 
@@ -231,7 +230,7 @@ const cases: Record<string, (t: TestContext, dial: Dialer) => Promise<void>> = {
   "a message has the timer that its sender saw": timers,
 };
 
-const socket = webSocket(cluster.gateway, WebSocket);
+const socket = webSocket(cluster.gateway);
 const transports = { WebSocket: socket, "events, version 1": version1(events(cluster.gateway)) };
 for (const [name, dial] of Object.entries(transports)) {
   describe(name, { concurrency: true }, () => {

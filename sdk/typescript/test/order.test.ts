@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
 import { Device, events, Memory, webSocket, type Dialer, type Timeline, type Window } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { until } from "./support.js";
 
@@ -38,7 +37,7 @@ test("the screen and an answer come within 100 kB, and the backlog follows by cr
   class Late extends WebSocket {
     constructor(url: string, protocol: string) {
       super(url, protocol);
-      this.on("message", (data: Buffer) => (bytes += data.length));
+      this.addEventListener("message", ({ data }) => (bytes += Buffer.byteLength(data)));
     }
 
     override send(text: string): void {
@@ -73,7 +72,7 @@ test("a stream of events confirms checkpoints too", async (t) => {
 });
 
 test("a low priority is consumed slowly while chat waits, and at once afterwards", async (t) => {
-  const { device, chat, other } = await setUp(t, webSocket(cluster.gateway, WebSocket), false);
+  const { device, chat, other } = await setUp(t, webSocket(cluster.gateway), false);
   await assert.rejects(cluster.cli("update", other, "--priority", "urgent"), /must be high, normal or low/);
   await cluster.cli("update", other, "--priority", "low");
   await reaches(device, other, ({ attributes }) => attributes?.["tidemark.priority"] === "low");

@@ -2,12 +2,11 @@ import assert from "node:assert/strict";
 import { after, describe, test, type TestContext } from "node:test";
 import { Device, events, Memory, Priority, textOf, toBase64, webSocket } from "@tidemark/device";
 import type { Config, Dialer, Event, Timeline, Window } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Log, nowhere, until } from "./support.js";
 
 const cluster = await startCluster();
-const transports = { WebSocket: webSocket(cluster.gateway, WebSocket), events: events(cluster.gateway) };
+const transports = { WebSocket: webSocket(cluster.gateway), events: events(cluster.gateway) };
 const texts = (w: Window) => w.messages.map(textOf).join(" ");
 
 /** Returns the helpers of a test, with a user who is in a conversation of its own. */

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
-import WebSocket from "ws";
 import type * as Package from "@tidemark/device";
 import { startCluster } from "./cluster.js";
 import { bundle } from "./page.js";

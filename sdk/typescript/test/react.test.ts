@@ -7,7 +7,6 @@ import { Device, Memory, Priority, seqOf, webSocket, type Event, type Options, t
 import {
   useList, usePresence, useReceipts, useStatus, useTyping, useWindow, type GrowingWindow,
 } from "@tidemark/device/react";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Screen } from "./render.js";
 import { until } from "./support.js";
@@ -23,7 +22,7 @@ interface Scope {
 
 async function open(t: Scope, name: string, options: Partial<Options> = {}): Promise<Device> {
   const token = (await cluster.cli("token", name, "--data-dir", join(cluster.ca, "../.."))).trim();
-  const dial = webSocket(cluster.gateway.replace("https", "http"), WebSocket);
+  const dial = webSocket(cluster.gateway.replace("https", "http"));
   const device = await Device.open({
     user: "user:" + name, device: `d${++devices}`, store: new Memory(), dial, token: () => token, ...options,
   });

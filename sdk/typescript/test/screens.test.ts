@@ -5,16 +5,12 @@ import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
 import { Device, events, Memory, openShared, Priority, webSocket } from "@tidemark/device";
 import type { DeviceFrame, Dialer, Event, Marks, Options, Window } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
-import { Locks } from "./locks.js";
 import { Log, until, version1 } from "./support.js";
 
-const locks = new Locks().of("page");
-Object.defineProperty(globalThis, "navigator", { value: { locks } });
 const cluster = await startCluster({ flags: ["--search"] });
 after(cluster.stop);
-const socket = webSocket(cluster.gateway, WebSocket);
+const socket = webSocket(cluster.gateway);
 const transports = { socket, events: events(cluster.gateway), "version 1": version1(events(cluster.gateway)) };
 
 const list = (device: Device) => until(device.timelines.bind(device), () => true);
@@ -133,7 +129,7 @@ test("a suspended tab holds no lock, leaves the others running, and hears of a l
   await a.suspend();
   await b.sync();
   await b.suspend();
-  assert.ok(!JSON.stringify(await locks.query()).includes(ann));
+  assert.ok(!JSON.stringify(await navigator.locks.query()).includes(ann));
   await write();
   await a.resume();
   await shows(2);

@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { createHmac, randomUUID } from "node:crypto";
 import { Device, events, Memory, Priority, webSocket, type Dialer, type Event, type Window } from "@tidemark/device";
-import WebSocket from "ws";
 import { Log, until } from "./support.js";
 
 const { GATEWAY = "", TOKEN = "", SECRET = "" } = process.env;
@@ -41,7 +40,7 @@ async function renewsItsToken(dial: Dialer, name: string): Promise<void> {
   await device.close();
 }
 
-for (const [name, dial] of Object.entries({ socket: webSocket(GATEWAY, WebSocket), events: events(GATEWAY) })) {
+for (const [name, dial] of Object.entries({ socket: webSocket(GATEWAY), events: events(GATEWAY) })) {
   await posesAsAnother(dial);
   await renewsItsToken(dial, name);
   const stranger = await Device.open({ user: "alice", device: name, store: new Memory(), dial });

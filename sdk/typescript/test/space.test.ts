@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { Device, Memory, toBase64, webSocket, type Store, type Timeline, type Window } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Log, until } from "./support.js";
 
@@ -17,7 +16,7 @@ test("the store keeps its budget, and a window fetches what was evicted", async 
     sizes.add({ bytes, references: (await memory.scan("minbox/", "minbox0")).length });
   };
   const store: Store = { scan: (a, b) => memory.scan(a, b), commit: (batch) => memory.commit(batch).then(measure) };
-  const dial = webSocket(cluster.gateway, WebSocket);
+  const dial = webSocket(cluster.gateway);
   const device = await Device.open({ user: "ann", device: "phone", store, dial, maxStoreBytes });
   t.after(() => device.close());
   const lists = (met: (row: Timeline) => boolean) =>

@@ -3,27 +3,25 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import { Memory, wipe, type Batch, type Store } from "@tidemark/device";
 import { openSQLite, type SQLiteDatabase, type SQLiteModule } from "@tidemark/device/native";
-import initSQL, { type Database } from "sql.js";
 import { root } from "./support.js";
-
-const SQL = await initSQL();
 
 /** Disk has one file, whose bytes are up to date while it is closed. */
 class Disk implements SQLiteModule {
-  db!: Database;
+  db!: DatabaseSync;
 
   constructor(public bytes = Buffer.alloc(0)) {}
 
   async openDatabaseAsync(): Promise<SQLiteDatabase> {
-    const db = (this.db = new SQL.Database(Uint8Array.from(this.bytes)));
-    const rowsOf = async (sql: string, parameters: string[]) => db.exec(sql, parameters).flatMap(
-      ({ columns, values }) => values.map((row) => Object.fromEntries(columns.map((name, i) => [name, row[i]]))));
+    const db = (this.db = new DatabaseSync(":memory:"));
+    if (this.bytes.length > 0) db.deserialize(this.bytes);
+    const rowsOf = async (sql: string, parameters: string[]) => db.prepare(sql).all(...parameters);
     const closeAsync = async () => {
       try {
-        this.bytes = Buffer.from(db.export());
+        this.bytes = Buffer.from(db.serialize());
       } finally {
         db.close();
       }
@@ -105,7 +103,11 @@ test("a file of layout 1 opens whole", async () => {
 });
 
 test("a damaged, newer or foreign file is refused, and stays as it is", async () => {
-  const fileAfter = (sql: string) => Buffer.from(new SQL.Database().run(sql).export());
+  const fileAfter = (sql: string) => {
+    const db = new DatabaseSync(":memory:");
+    db.exec(sql);
+    return Buffer.from(db.serialize());
+  };
   const files = {
     CORRUPT: Buffer.alloc(2048, "no database"),
     NEWER: fileAfter("PRAGMA application_id = 0x54444d4b; PRAGMA user_version = 2"),
@@ -114,7 +116,7 @@ test("a damaged, newer or foreign file is refused, and stays as it is", async ()
   for (const [reason, bytes] of Object.entries(files)) {
     const disk = new Disk(bytes);
     await assert.rejects(openSQLite(disk, "a"), { reason });
-    assert.throws(() => disk.db.exec("SELECT 1"), /closed/);
+    assert.throws(() => disk.db.exec("SELECT 1"), /not open/);
     assert.deepEqual(disk.bytes, bytes);
   }
 });

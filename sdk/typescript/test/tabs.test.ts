@@ -3,11 +3,8 @@ import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { openIndexedDB, openShared, textOf, type Device, type Event, type Store } from "@tidemark/device";
 import type { Window } from "@tidemark/device";
-import { Locks } from "./locks.js";
 import { Stage } from "./stage.js";
 import { Log, until } from "./support.js";
-
-Object.defineProperty(globalThis, "navigator", { value: { locks: new Locks().of("page") } });
 
 async function openTabs(t: TestContext, count: number, store?: (name: string) => Promise<Store>) {
   const [stage, events, tabs] = [new Stage(), new Log<[number, Event]>(), [] as Device[]];

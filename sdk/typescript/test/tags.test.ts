@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
 import { Device, events, lifetimeAttribute, Memory, mentionTag, threadTag, webSocket } from "@tidemark/device";
 import type { Dialer, View, Window } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { describeWindow } from "./script.js";
 import { nowhere, until } from "./support.js";
@@ -59,7 +58,7 @@ async function devicesAgree(t: TestContext, dial: Dialer): Promise<void> {
   assert.throws(() => laptop.view(timeline, { ...thread, ...main }, () => {}), invalid);
 }
 
-test("threads, mentions and reactions by WebSocket", (t) => devicesAgree(t, webSocket(cluster.gateway, WebSocket)));
+test("threads, mentions and reactions by WebSocket", (t) => devicesAgree(t, webSocket(cluster.gateway)));
 
 test("threads, mentions and reactions by events", (t) => devicesAgree(t, events(cluster.gateway)));
 
@@ -70,7 +69,7 @@ test("a device with a wrong clock shows a message until it expires, and not afte
   let hoursAhead = 5;
   t.mock.method(Date, "now", () => now() + hoursAhead * 3_600_000);
   const store = new Memory();
-  const online = await open(user, "phone", webSocket(cluster.gateway, WebSocket), store);
+  const online = await open(user, "phone", webSocket(cluster.gateway), store);
   await shows(online, { count: 9 }, "[1]");
   await online.close();
   for (const left of [1, 0]) {
@@ -86,7 +85,7 @@ test("a like costs an open window no more after many stored ones", async (t) => 
   const { user, timeline, open, shows } = await conversation(t);
   const store = new Memory();
   const scans = t.mock.method(store, "scan");
-  const phone = await open(user, "phone", webSocket(cluster.gateway, WebSocket), store);
+  const phone = await open(user, "phone", webSocket(cluster.gateway), store);
   const like = async (from: number, to: number) => {
     const attributes = { "tidemark.silent": "", "tidemark.tags": "react/1/like" };
     const items = [];

@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { after, test, type TestContext } from "node:test";
 import { Device, events, Memory, Priority, textOf, toBase64, webSocket } from "@tidemark/device";
 import type { DeviceFrame, Dialer, Event, GatewayFrame, Status, Window, wire } from "@tidemark/device";
-import WebSocket from "ws";
 import { startCluster } from "./cluster.js";
 import { Log, until } from "./support.js";
 

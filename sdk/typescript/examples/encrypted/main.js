@@ -2,10 +2,9 @@
 
 import { bytesOf, Device, Memory, textOf, webSocket } from "@tidemark/device";
 import sodium from "libsodium-wrappers";
-import WebSocket from "ws";
 
 await sodium.ready;
-const dial = webSocket(process.argv[2] ?? "http://127.0.0.1:7405", WebSocket);
+const dial = webSocket(process.argv[2] ?? "http://127.0.0.1:7405");
 const timeline = "conv/" + crypto.randomUUID();
 const keys = { alice: sodium.crypto_box_keypair(), bob: sodium.crypto_box_keypair() };
 

@@ -7,7 +7,6 @@ import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import { transformSync } from "@swc/core";
 import { buildSync } from "esbuild";
-import { WebSocket } from "ws";
 import { root } from "../../build/support.js";
 import type { SQLiteDatabase } from "../../dist/native/index.js";
 import { Folder } from "./folder.js";
@@ -44,7 +43,8 @@ function socketCalls(): Calls {
       const socket = new WebSocket(url, protocols);
       const all = new EventEmitter();
       for (const type of ["open", "message", "error", "close"]) {
-        socket.on(type, (data) => all.emit("event", { type, data: String(data), protocol: socket.protocol }));
+        socket.addEventListener(type, (event) =>
+          all.emit("event", { type, data: (event as MessageEvent).data, protocol: socket.protocol }));
       }
       sockets.set(id, { socket, events: on(all, "event") });
     },
