@@ -61,6 +61,13 @@ func (d *Device) Edit(timeline string, seq uint64, c Content) (id string, err er
 	return d.submitContent(Operation{Kind: Edit, Timeline: timeline, Target: seq}, c)
 }
 
+// Amend is Edit for a message that is named by its id, and may still be in the outbox. That message is then sent with
+// the new content, also if it has failed. If the cluster has the old content already, an edit with the returned id
+// follows. Amend fails unless the outbox or the newest 256 stored entries have the message.
+func (d *Device) Amend(timeline, messageID string, c Content) (id string, err error) {
+	return d.submitContent(Operation{Kind: Edit, Timeline: timeline, TargetID: messageID}, c)
+}
+
 // Recall takes the content of a message away for good.
 func (d *Device) Recall(timeline string, seq uint64) (id string, err error) {
 	return d.Submit(Operation{Kind: Recall, Timeline: timeline, Target: seq})

@@ -54,10 +54,11 @@ func (w *world) checkInOneList(m *moment) {
 	}
 }
 
-// checkRows checks that the list leads to each message of the outbox, and to each failure.
+// checkRows checks that the list leads to each failure, and to each message that the user has not cleared.
 func (w *world) checkRows(m *moment) {
 	for _, op := range m.after.outbox {
-		if op.Timeline != mySettings && (isWritten(&op) || op.Reason != "" && !op.Adrift) {
+		cleared := slices.Contains(w.ledger.Timelines[op.Timeline].ClearedIDs, op.ID)
+		if op.Timeline != mySettings && (isWritten(&op) && !cleared || op.Reason != "" && !op.Adrift) {
 			w.require(m.after.row(op.Timeline).ID != "", "no row: %s is in %s", op.ID, op.Timeline)
 		}
 	}
@@ -128,9 +129,10 @@ func (w *world) checkEffect(m *moment) {
 // checkMerge checks that the only edit of a message keeps what it does not name, if it merges.
 func (w *world) checkMerge(m *moment) {
 	given := m.in.Operation
-	if given == nil || given.Kind != Edit || given.Replace || slices.ContainsFunc(m.before.outbox, func(op Operation) bool {
-		return op.Timeline == given.Timeline && op.Target == given.Target
-	}) {
+	if given == nil || given.Kind != Edit || given.Replace || given.Target == 0 ||
+		slices.ContainsFunc(m.before.outbox, func(op Operation) bool {
+			return op.Timeline == given.Timeline && op.Target == given.Target
+		}) {
 		return
 	}
 	edit := m.after.operation(given.Timeline, given.ID)

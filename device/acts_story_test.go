@@ -186,10 +186,10 @@ var actStories = map[string]func(*world){
 			w.do(input{Do: do, Timeline: "conv/unknown", Tag: "thread/1", Last: 1})
 			w.told("refused conv/unknown UNKNOWN_TIMELINE")
 		}
-		w.queue("gone") // its request has left, so it arrives as any other message
+		w.queue("gone") // its request has left, so it arrives and is recalled
 		w.do(input{Do: "discard", Timeline: group, ID: "gone"})
-		w.holds("hello gone")
-		w.reads("texts=[hello,gone] pending=[]")
+		w.holds("hello -")
+		w.reads("texts=[hello,-] pending=[]")
 		w.dismiss(group, tidemark.EventRemoved)
 		w.settle()
 		w.at(1, "mark_unread")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -450,7 +451,20 @@ func (m *model) answer(f *pb.DeviceFrame, limit uint64) *pb.GatewayFrame {
 		answer.Content = verified
 	}
 	if reason != "" {
-		answer.Content = &pb.GatewayFrame_Problem{Problem: &pb.Problem{Title: reason, Status: 409}}
+		p := &pb.Problem{Title: reason, Status: 409, Metadata: m.conflictOf(f.GetAppend())}
+		answer.Content = &pb.GatewayFrame_Problem{Problem: p}
 	}
 	return answer
+}
+
+// conflictOf returns the metadata about the message that has the id of an append, if there is one.
+func (m *model) conflictOf(r *pb.AppendRequest) map[string]string {
+	before, differs := m.find(r.GetTimeline(), r.GetMessageId()), "payload"
+	if before == nil {
+		return nil
+	}
+	if before.Sender != r.Sender {
+		differs = "sender,payload"
+	}
+	return map[string]string{"seq_id": strconv.FormatUint(before.SeqId, 10), "differs": differs}
 }

@@ -108,16 +108,22 @@ func (r *Replica) disconnect() {
 }
 
 // Submit puts an operation into the outbox, in one step. It fails, and changes nothing, if the cluster would find it
-// invalid or the outbox has its id already. A timeline that the device does not know is followed in the background.
-// The replica keeps the payload and the attributes. It adds no salt: see tidemark.SaltAttribute.
+// invalid or the outbox has its id with other content. A timeline that the device does not know is followed in the
+// background. The replica keeps the payload and the attributes. It adds no salt: see tidemark.SaltAttribute.
 func (r *Replica) Submit(now time.Time, op Operation) (Output, error) {
 	return r.submit(now, op, false)
 }
 
 func (r *Replica) submit(now time.Time, op Operation, salted bool) (Output, error) {
-	op, err := r.outbox.Merged(op)
+	op, err := r.outbox.Addressed(op)
+	if err == nil {
+		op, err = r.outbox.Merged(op)
+	}
 	if err != nil {
 		return Output{}, err
+	}
+	if r.outbox.Repeats(now, &op) {
+		return r.Tick(now)
 	}
 	if err := r.outbox.Validate(&op); err != nil {
 		return Output{}, err
@@ -135,11 +141,11 @@ func (r *Replica) Retry(now time.Time, timeline, id string) (Output, error) {
 }
 
 // Discard takes an operation out of the outbox in one step, if it is still there, so it is never sent again. An attempt
-// that has left the device may still arrive.
+// that has left the device may still arrive. If that is a message which is not silent, the device then recalls it.
 func (r *Replica) Discard(now time.Time, timeline, id string) (Output, error) {
 	return r.step(now, func() {
 		if op := r.outbox.Operation(timeline, id); op != nil {
-			r.outbox.Discard(op)
+			r.outbox.Withdraw(op)
 		}
 	})
 }
@@ -167,18 +173,19 @@ func (r *Replica) MarkTagRead(now time.Time, id, tag string, seq uint64) (Output
 	return r.mark(now, id, seq, func() { r.marks.MarkTagRead(id, tag, seq) })
 }
 
-// Clear takes the messages that a timeline has so far away from the user, on all devices, in one step.
+// Clear takes the messages that a timeline has so far away from the user, on all devices, in one step. The
+// messages that wait in the outbox are still sent, and then cleared too, unless another message comes before them.
 func (r *Replica) Clear(now time.Time, id string) (Output, error) { return r.clear(now, id, false) }
 
 // Hide is Clear, and also takes the timeline out of the list on all devices until its next message: "delete for me".
-// A pending message or a failed operation keeps it in this device's list, until that is sent or discarded.
+// A failed operation keeps it in this device's list, until that is discarded.
 func (r *Replica) Hide(now time.Time, id string) (Output, error) { return r.clear(now, id, true) }
 
 func (r *Replica) clear(now time.Time, id string, hide bool) (Output, error) {
 	if r.ledger.IsFeed(id) {
 		return Output{}, tidemark.Invalid("timeline", "must not be one that the device always follows")
 	}
-	return r.stepIn(now, id, func() { r.marks.Clear(id, hide) })
+	return r.stepIn(now, id, func() { r.marks.Clear(id, hide, r.outbox.Waiting(id)) })
 }
 
 // UpdateDialog changes the user's settings in a conversation on all devices, in one step. It fails, and changes

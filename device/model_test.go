@@ -289,6 +289,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 	}
 	if !d.harsh {
 		d.actOffline()
+		d.changeMind()
 	}
 	d.checkDialogs()
 	return d.world, ""

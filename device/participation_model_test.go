@@ -35,6 +35,7 @@ func (m *model) refusal(f *pb.DeviceFrame) *pb.Problem {
 	}
 	ids := []string{f.GetAppend().GetTimeline(), f.GetRevise().GetTimeline(), f.GetVerify().GetTimeline()}
 	ids = append(ids, f.GetListParticipants().GetTimeline(), f.GetRead().GetTimeline(), f.GetCountTags().GetTimeline())
+	ids = append(ids, f.GetSetParticipants().GetTimeline())
 	for _, have := range f.GetSync().GetHave() {
 		ids = append(ids, have.Timeline)
 	}

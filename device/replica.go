@@ -186,6 +186,9 @@ func (r *Replica) stepThen(now time.Time, input, request func()) (Output, error)
 func (r *Replica) settle(t ledger.Touch) {
 	r.stream.SkipBlindly(t.Timeline)
 	r.stream.DropUnreached(t.Timeline)
+	if len(t.ClearedIDs) > 0 && !t.Frozen() {
+		r.marks.ClearArrived(t.Timeline, r.outbox.Waiting(t.ID))
+	}
 	if t.Newest.GetSeqId() < t.Floor {
 		t.Newest = nil
 	}
@@ -197,6 +200,7 @@ func (r *Replica) settle(t ledger.Touch) {
 	r.threads.Settle(t.Timeline)
 	t.NewestBlocked = r.blocks.Has(t.Newest.GetSender())
 	r.outbox.ForgetSent(t.Timeline)
+	r.outbox.FinishEdits(t.Timeline)
 	if t.Left {
 		r.stream.SettleLeft(t.Timeline)
 	}

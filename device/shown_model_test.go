@@ -47,9 +47,15 @@ func (s screen) String() string {
 		if t.PendingNewest != nil {
 			row += ">" + describeText(t.PendingNewest)
 		}
+		if t.Failed > 0 {
+			row += fmt.Sprint("!", t.Failed)
+		}
 		rows = append(rows, row)
 	}
 	for _, op := range s.outbox {
+		if record.HasFailed(&op) {
+			op.ID += "!" + RefusalOf(op.Reason, op.Detail, s.row(op.Timeline)).Cause
+		}
 		pending = append(pending, op.ID)
 	}
 	return fmt.Sprintf("badge=%d rows=[%s] outbox=[%s]",
@@ -70,6 +76,8 @@ type judging struct {
 	began map[string]beginning
 	// lasting has the ids of the messages for which the app itself has turned the timer off.
 	lasting []string
+	// afterStep is nil, or a further check of each step.
+	afterStep func()
 }
 
 type beginning struct {
@@ -124,6 +132,9 @@ func (w *world) judge(m *moment) {
 	w.forgetChanged()
 	for _, check := range invariants {
 		check(w, m)
+	}
+	if w.afterStep != nil {
+		w.afterStep()
 	}
 }
 

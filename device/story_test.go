@@ -227,6 +227,7 @@ func allStories() map[string]func(*world) {
 	maps.Copy(all, returnStories)
 	maps.Copy(all, actStories)
 	maps.Copy(all, roomStories)
+	maps.Copy(all, regretStories)
 	return all
 }
 

@@ -39,7 +39,7 @@ func (d *Device) Outbox(ctx context.Context) iter.Seq[[]Operation] {
 
 // Timelines observes the list of conversations: the user's dialogs, those that it has left, and other timelines with
 // messages or operations. It lacks the inbox, the pushes and the settings, and has a hidden one only while that has a
-// pending message or a failed operation. The pinned ones come before the others, each with the newest message first.
+// later message or a failed operation. The pinned ones come before the others, each with the newest message first.
 func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 	return observe(ctx, d, topic{timelines: true, outbox: true}, func() []Timeline { return d.replica.rows() })
 }
@@ -48,7 +48,9 @@ func (d *Device) Timelines(ctx context.Context) iter.Seq[[]Timeline] {
 func (r *Replica) rows() []Timeline {
 	pending := map[string][]*Operation{}
 	for _, op := range r.outbox.Operations() {
-		pending[op.Timeline] = append(pending[op.Timeline], op)
+		if !outbox.IsCleared(&r.ledger.Timelines[op.Timeline].Timeline, op) {
+			pending[op.Timeline] = append(pending[op.Timeline], op)
+		}
 	}
 	all := slices.DeleteFunc(r.Timelines(), func(t Timeline) bool {
 		belongs := t.Listed || t.Role != "" || t.Left || t.Announced > 0 || pending[t.ID] != nil
@@ -57,6 +59,11 @@ func (r *Replica) rows() []Timeline {
 	})
 	for i, t := range all {
 		t.PendingNewest = r.outbox.PendingNewest(&t, pending[t.ID])
+		for _, op := range pending[t.ID] {
+			if record.HasFailed(op) {
+				t.Failed++
+			}
+		}
 		all[i] = record.TimelineForApp(t)
 	}
 	return all

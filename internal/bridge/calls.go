@@ -42,6 +42,9 @@ var calls = map[string]call{
 	"edit": {"timeline seq content", func(c *client, r *request) (any, error) {
 		return c.device.Edit(r.Timeline, r.Seq, r.Content)
 	}},
+	"amend": {"timeline id content", func(c *client, r *request) (any, error) {
+		return c.device.Amend(r.Timeline, r.ID, r.Content)
+	}},
 	"recall": {"timeline seq", func(c *client, r *request) (any, error) {
 		return c.device.Recall(r.Timeline, r.Seq)
 	}},

@@ -20,7 +20,7 @@ var shown = map[reflect.Type][]string{
 	reflect.TypeFor[device.Timeline](): strings.Fields(`ID Priority Intervals Floor Complete Announced Read Delivered
 		Unread ActivityMillis Listed Newest NewestBlocked Attributes Role Left Hidden Direct Muted MutedUntilMillis
 		NotificationLevel Pinned MarkedUnread DialogAttributes UnreadMentions NextMention TimerSeconds CollapsedThreads
-		UnreadReplies UnreadThreads Channel QuietReactions ReactionKeys ReactionsPerUser PendingNewest`),
+		UnreadReplies UnreadThreads Channel QuietReactions ReactionKeys ReactionsPerUser PendingNewest Failed`),
 	reflect.TypeFor[device.Operation](): strings.Fields(`Kind ID Timeline Target Type Payload Attributes ClientTime
 		ExpectedRevision TimerSeconds State SeqID Reason Detail Attempts Maybe ExpiresAt`),
 }

@@ -100,21 +100,29 @@ type StoredTally struct {
 	Unsure bool
 }
 
+// Knows reports whether the store has all messages among some SeqIds.
+func (t *Timeline) Knows(within record.Interval) bool {
+	for next := within.First; next <= within.Last; {
+		known, ok := t.Intervals.Find(next)
+		if !ok {
+			known, ok = t.gapAt(next)
+		}
+		if !ok {
+			return false
+		}
+		next = known.Last + 1
+	}
+	return true
+}
+
 // CountStored counts from the store, if that has all that may be unread up to a SeqId.
 func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c StoredTally, ok bool) {
 	candidates := record.Span(max(t.Read+1, t.First()), upTo)
 	if len(t.Selections) > 0 && t.Newest != nil && upTo == t.Complete { // views leave out the reactions after it
 		candidates.Last = min(upTo, t.Newest.GetSeqId())
 	}
-	for next := candidates.First; next <= candidates.Last; {
-		known, ok := t.Intervals.Find(next)
-		if !ok {
-			known, ok = t.gapAt(next)
-		}
-		if !ok {
-			return c, false
-		}
-		next = known.Last + 1
+	if !t.Knows(candidates) {
+		return c, false
 	}
 	for _, m := range l.Read(t, candidates) {
 		before := c.Unread

@@ -2,6 +2,7 @@
 package marks
 
 import (
+	"slices"
 	"time"
 
 	"tidemark/device/internal/index"
@@ -108,8 +109,8 @@ func (m *Marks) MarkUnread(id string, seq uint64) {
 	}
 }
 
-// Clear raises the user's floor above the messages that a timeline has.
-func (m *Marks) Clear(id string, hide bool) {
+// Clear raises the user's floor above the messages that a timeline has. waiting has the ids of those in the outbox.
+func (m *Marks) Clear(id string, hide bool, waiting []string) {
 	t := m.ledger.Change(id)
 	if t == nil {
 		return
@@ -118,6 +119,30 @@ func (m *Marks) Clear(id string, hide bool) {
 	if len(t.UnreadThreads) > 0 {
 		floor = max(floor, t.UnreadThreads[0].Last+1)
 	}
+	t.ClearedIDs = waiting
+	m.clearBefore(t, floor, hide)
+}
+
+// ClearArrived extends the last Clear to the messages that were waiting then, as they arrive. A floor cannot pass over
+// another message, so the first one ends that. waiting has the ids of the messages that are still in the outbox.
+func (m *Marks) ClearArrived(t *ledger.Timeline, waiting []string) {
+	var last uint64
+	arrived := slices.DeleteFunc(m.ledger.Read(t, record.Span(t.First(), t.Complete)), func(entry *pb.Message) bool {
+		return !record.IsAloud(entry)
+	})
+	for len(arrived) > 0 && slices.Contains(t.ClearedIDs, arrived[0].GetMessageId()) &&
+		t.Knows(record.Span(t.First(), arrived[0].GetSeqId())) {
+		last, arrived = arrived[0].GetSeqId(), arrived[1:]
+	}
+	t.ClearedIDs = slices.DeleteFunc(waiting, func(id string) bool {
+		return len(arrived) > 0 || !slices.Contains(t.ClearedIDs, id)
+	})
+	if last > 0 {
+		m.clearBefore(t, last+1, t.HiddenAt >= t.Floor && len(arrived) == 0)
+	}
+}
+
+func (m *Marks) clearBefore(t *ledger.Timeline, floor uint64, hide bool) {
 	if floor > t.Floor || t.Dropped { // other devices may still have what this one has dropped
 		t.Cleared = floor
 		t.ClearedTo = floor

@@ -21,10 +21,7 @@ func (o *Outbox) Merged(op record.Operation) (record.Operation, error) {
 	if op.Type == "" && op.Payload == nil && len(op.Attributes) == 0 {
 		return op, tidemark.Invalid("content", "names nothing to change: give a type, a payload, attributes or tags")
 	}
-	var m *pb.Message
-	if t := o.ledger.Timelines[op.Timeline]; t != nil {
-		m = Revised(o.ledger.Shown(t, op.Target), o.ops)
-	}
+	m := Revised(o.targetMessage(&op), o.ops)
 	if m == nil || m.GetRevises() != nil || m.GetRevision().GetRedacted() {
 		return op, cmp.Or(o.ledger.Failed, tidemark.Invalid("target",
 			"must be a message that the device has: load it, or give the whole content and set replace"))
@@ -45,14 +42,25 @@ func (o *Outbox) Merged(op record.Operation) (record.Operation, error) {
 	return op, nil
 }
 
+// targetMessage returns the message that an edit is about, or nil if the device lacks it.
+func (o *Outbox) targetMessage(op *record.Operation) *pb.Message {
+	t := o.ledger.Timelines[op.Timeline]
+	switch amended := o.amended(op); {
+	case amended != nil:
+		return o.messageOf(amended)
+	case t == nil || op.Kind != record.Edit:
+		return nil
+	}
+	return o.ledger.Shown(t, op.Target)
+}
+
 // prepareEdit keeps a message's silence, tags and terms, and adds the condition unless Config.OverwritingEdits.
-func (o *Outbox) prepareEdit(op *record.Operation) {
-	m := o.ledger.Shown(o.ledger.Timelines[op.Timeline], op.Target)
+func (o *Outbox) prepareEdit(op *record.Operation, m *pb.Message) {
 	if _, has := op.Attributes[tidemark.SilentAttribute]; m.GetSilent() && !has {
 		op.Attributes = record.WithSilence(op.Attributes)
 	}
 	o.keepTags(op, m)
-	if root := m.GetThreadSeqId(); root != 0 && record.OperationTags(op).Thread == 0 {
+	if root := uint64(record.ContentTags(m).Thread); root != 0 && record.OperationTags(op).Thread == 0 {
 		op.Attributes = record.ReferringTo(op.Attributes, root)
 	}
 	fixExpiry(op, m.GetExpiresAt())
@@ -68,7 +76,11 @@ func (o *Outbox) knownRevision(op *record.Operation) *uint64 {
 	if m == nil {
 		return nil
 	}
-	revision := m.GetRevision().GetRevision()
+	return o.revisionAfter(m.GetRevision().GetRevision(), op)
+}
+
+// revisionAfter returns the revision that follows from a known one and the Sent edits of an operation's target.
+func (o *Outbox) revisionAfter(revision uint64, op *record.Operation) *uint64 {
 	for _, other := range o.ops {
 		if other.State == record.Sent && isConditionalLike(other, op) {
 			revision = max(revision, *other.ExpectedRevision+1)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
@@ -91,7 +92,8 @@ func (o *Outbox) Validate(op *record.Operation) error {
 		return err
 	case op.ClientTime != "" && timeErr != nil:
 		return tidemark.Invalid("client_time", "must be in RFC 3339")
-	case !revises(op) && op.Kind != record.Append && op.Kind != record.Leave || revises(op) == (op.Target == 0):
+	case !revises(op) && op.Kind != record.Append && op.Kind != record.Leave,
+		revises(op) == (op.Target == 0) && !isAmendment(op):
 		return tidemark.Invalid("kind",
 			"must be append or leave without a target, or edit or recall with one")
 	case op.Merge && op.Kind != record.Edit:
@@ -120,14 +122,20 @@ func (o *Outbox) Submit(op record.Operation, salted bool) {
 	if o.ledger.Timelines[op.Timeline] == nil {
 		o.ledger.Create(op.Timeline, 0)
 	}
+	amended, target := o.amended(&op), o.targetMessage(&op)
 	op.ExpiresAt, op.ExpiresMillis, op.TargetID, op.Reason = "", 0, "", "" // the app may pass a copy of another
+	o.keep(o.ledger.Timelines[op.Timeline], op.ID)
 	o.nameTarget(o.ledger.Timelines[op.Timeline], &op)
 	giveTimer(o.ledger.Timelines[op.Timeline], &op)
 	if op.Kind == record.Edit {
-		o.prepareEdit(&op)
+		o.prepareEdit(&op, target)
 	}
 	if salted {
 		op.Attributes = o.addSalt(&op)
+	}
+	if amended != nil {
+		o.amend(amended, &op)
+		return
 	}
 	// It replaces an earlier Mute.
 	if t := o.ledger.MutedBy(op.Timeline, op.Type); t != nil && op.Kind == record.Append {
@@ -224,6 +232,11 @@ func (o *Outbox) setState(op *record.Operation, state record.State) {
 			op.ExpiresMillis = record.Earlier(end, record.MillisOf(parseTime(op.ExpiresAt)))
 		}
 	}
+	o.announce(op)
+}
+
+// announce stores a change of an operation, and tells the app.
+func (o *Outbox) announce(op *record.Operation) {
 	o.noteMute(op)
 	o.storeOperation(op)
 	o.ledger.Emit(record.Event{Kind: record.Outbox, Timeline: op.Timeline, Operation: new(*op)})
@@ -239,6 +252,9 @@ func (o *Outbox) requeue(op *record.Operation) {
 
 // end stops the sending of an operation. It is Rejected only if it was certainly not applied.
 func (o *Outbox) end(op *record.Operation, reason string) {
+	if t := o.ledger.Timelines[op.Timeline]; IsCleared(&t.Timeline, op) { // only the user gives a text up
+		o.ledger.Change(t.ID).ClearedIDs = record.Without(t.ClearedIDs, op.ID)
+	}
 	if op.Reason = reason; op.Maybe {
 		o.setState(op, record.Unknown)
 	} else {
@@ -261,19 +277,31 @@ func (o *Outbox) Remove(op *record.Operation) {
 // that has come. If the entry may merely have the same id, the cluster's answer decides.
 func (o *Outbox) Echo(t *ledger.Timeline, m *pb.Message) {
 	op := o.Operation(t.ID, m.GetMessageId())
-	if op != nil && op.State != record.Sent && (op.Maybe || op.State == record.Sending) &&
-		m.GetSender() == o.senderOf(op) && op.Target == m.GetRevises().GetSeqId() &&
-		(op.Kind != record.Append || saysTheSame(op, m)) && !plantedDoubleEcho() {
-		op.SeqID, op.Reason = m.GetSeqId(), ""
-		op.Detail = ""
-		t.Audience.Outdated = t.Audience.Outdated || record.Writes(op)
-		o.setState(op, record.Sent)
+	if op != nil && op.State != record.Sent && mayHaveArrived(op) && m.GetSender() == o.senderOf(op) &&
+		op.Target == m.GetRevises().GetSeqId() && !plantedDoubleEcho() {
+		o.takeAttempt(t, op, m)
+	}
+	if m.GetSender() == o.ledger.Reader() && m.GetSource() == nil {
+		o.recallWithdrawn(t, m.GetMessageId(), m.GetSeqId())
 	}
 	o.ForgetSent(t)
 	if op := o.Operation(t.ID, m.GetMessageId()); op != nil && op.SeqID == m.GetSeqId() {
 		o.Remove(op) // the store does not take a withheld entry
 	}
 	o.anchor(t, m)
+}
+
+// takeAttempt makes an operation Sent if an entry with its id and sender has its content, or that before an amendment.
+func (o *Outbox) takeAttempt(t *ledger.Timeline, op *record.Operation, m *pb.Message) {
+	same := op.Kind != record.Append || saysTheSame(op, m)
+	if !same && (op.EditID == "" || !proto.Equal(m.GetClientTime(), parseTime(op.ClientTime))) {
+		return
+	}
+	op.SeqID, op.Reason, op.Detail = m.GetSeqId(), "", ""
+	t.Audience.Outdated = t.Audience.Outdated || record.Writes(op)
+	if o.setState(op, record.Sent); !same {
+		o.editAfter(op)
+	}
 }
 
 // saysTheSame compares by the hash of what was appended, which a later revision leaves alone. It leaves out a salt that

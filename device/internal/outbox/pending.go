@@ -1,6 +1,8 @@
 package outbox
 
 import (
+	"slices"
+
 	"tidemark"
 	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
@@ -37,16 +39,28 @@ func (o *Outbox) PendingNewest(t *record.Timeline, ops []*record.Operation) *pb.
 	for _, op := range ops {
 		collapsed := t.CollapsedThreads && record.OperationTags(op).Thread != 0
 		if isAloud(op) && !collapsed && (op.SeqID == 0 || op.SeqID > t.Newest.GetSeqId()) {
-			m = &pb.Message{
-				Timeline: t.ID, MessageId: op.ID, Sender: o.senderOf(op), Type: op.Type,
-				Payload: op.Payload, Attributes: op.Attributes, ClientTime: parseTime(op.ClientTime),
-			}
+			m = o.messageOf(op)
 		}
 	}
 	if m == t.Newest {
 		return nil
 	}
 	return m
+}
+
+// IsCleared reports whether the user has cleared a timeline while an operation waited. No screen shows it then.
+func IsCleared(t *record.Timeline, op *record.Operation) bool {
+	return slices.Contains(t.ClearedIDs, op.ID)
+}
+
+// Waiting returns the ids of a timeline's messages that are on their way.
+func (o *Outbox) Waiting(timeline string) (ids []string) {
+	for _, op := range o.ops {
+		if op.Timeline == timeline && isAloud(op) && op.Reason == "" {
+			ids = append(ids, op.ID)
+		}
+	}
+	return ids
 }
 
 // NeedsRow reports whether the list must lead to an operation, even if its conversation is hidden.

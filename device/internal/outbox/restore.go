@@ -236,15 +236,6 @@ func (o *Outbox) RecallAgain(t *ledger.Timeline, m *pb.Message) {
 	}
 }
 
-// isDone reports whether a refusal says that a repeated operation has nothing left to do.
-func isDone(op *record.Operation, p *pb.Problem) bool {
-	if op.Kind == record.Append {
-		return op.ExpiresAt != "" && p.GetTitle() == "REDACTED"
-	}
-	return op.Restored && op.Kind == record.Recall &&
-		(p.GetTitle() == "REDACTED" || p.GetTitle() == "MESSAGE_NOT_FOUND")
-}
-
 // LeaveAgain follows a whole list. After a restore it repeats each Leave that was undone: the conversation is listed,
 // and the inbox has told of no join. If a part of the inbox is missing, the app is told of a join instead.
 func (o *Outbox) LeaveAgain() {

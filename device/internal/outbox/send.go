@@ -104,7 +104,7 @@ func (o *Outbox) send(t *ledger.Timeline, op, after *record.Operation) {
 	if record.Writes(op) {
 		o.writing[t]++
 	}
-	request := o.requestOf(op)
+	request, editID := o.requestOf(op), op.EditID
 	request.After = o.requests[after].GetId()
 	request.AcceptEcho = o.link.V2 && op.Kind == record.Append
 	o.requests[op] = request
@@ -122,7 +122,10 @@ func (o *Outbox) send(t *ledger.Timeline, op, after *record.Operation) {
 				o.wrote(t, f)
 			}
 		}
-		o.answered(op, f)
+		if seq := f.GetAppend().GetSeqId(); seq > 0 && o.ledger.Timelines[t.ID] == t {
+			o.recallWithdrawn(t, op.ID, seq)
+		}
+		o.answered(op, f, op.EditID != editID)
 	})
 }
 
@@ -156,22 +159,30 @@ func (o *Outbox) requestOf(op *record.Operation) *pb.DeviceFrame {
 	return &pb.DeviceFrame{Request: &pb.DeviceFrame_Revise{Revise: request}}
 }
 
-func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
+// answered takes the answer to an operation. With amended, the request had an earlier content.
+func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame, amended bool) {
 	if op.State != record.Sending { // its echo came first
 		return
 	}
 	seq, p := max(f.GetAppend().GetSeqId(), f.GetRevise().GetSeqId()), f.GetProblem()
+	if earlier := earlierAttempt(op, p); earlier > 0 {
+		seq, amended = earlier, true
+	}
 	switch {
 	case f.GetSetParticipants() != nil:
 		o.ledger.SetQuit(op.Timeline, true)
 		o.finish(op)
-	case isDone(op, p):
+	case o.isDone(op, p.GetTitle()):
+		o.finish(op)
+	case op.Kind == record.Append && op.ExpiresAt != "" && p.GetTitle() == "REDACTED": // its timer has ended
 		o.Remove(op)
 	case seq > 0:
 		t := o.ledger.Change(op.Timeline)
 		op.SeqID, t.Announced = seq, max(t.Announced, seq)
 		fixExpiry(op, expiryIn(f, op))
-		o.setState(op, record.Sent)
+		if o.setState(op, record.Sent); amended {
+			o.editAfter(op)
+		}
 		o.ForgetSent(t)
 	case o.link.WasHeldBack(p):
 		op.Attempts--
@@ -184,7 +195,12 @@ func (o *Outbox) answered(op *record.Operation, f *pb.GatewayFrame) {
 		}
 		o.link.PauseOutbox(p)
 		o.requeue(op)
+	case amended:
+		o.requeue(op)
 	default:
+		if p.GetTitle() == Conflict {
+			o.ledger.Change(op.Timeline) // for FinishEdits
+		}
 		// The cluster looks an id up before it finds either, so no earlier attempt was applied.
 		op.Maybe = op.Maybe && p.GetTitle() != "MESSAGE_ID_CONFLICT" && p.GetTitle() != Conflict
 		op.Detail = p.GetDetail()

@@ -78,9 +78,13 @@ type Operation struct {
 	// ExpiresMillis is when content that the cluster has once taken expires and leaves the outbox, or 0.
 	ExpiresMillis int64 `json:"expires_millis,omitempty"`
 	// TargetID is the id of the message that it revises, replies to or reacts to, if the device had that. Adrift says
-	// that a restore has lost that message. The operation gets its new SeqId when it comes back.
+	// that a restore has lost that message. The operation gets its new SeqId when it comes back. An edit that is
+	// submitted with a TargetID and no Target is that of Device.Amend.
 	TargetID string `json:"target_id,omitempty"`
 	Adrift   bool   `json:"adrift,omitempty"`
+	// EditID says that an append was amended after an attempt. If the cluster has that attempt, an edit with this id
+	// follows.
+	EditID string `json:"edit_id,omitempty"`
 	// Sender is the user#device that queued it before the store was copied, or empty. It is sent under that name.
 	Sender string `json:"sender,omitempty"`
 	// JoinedMillis is when the participation began that a Leave ends, or 0 if the device did not know that.

@@ -139,7 +139,7 @@ func Encode(v any) []byte {
 	return encoded
 }
 
-// MaxRemembered bounds Timeline.Recalled and account.Quit.
+// MaxRemembered bounds Timeline.Recalled, Timeline.Withdrawn and account.Quit.
 const MaxRemembered = 256
 
 // Remember returns a copy of a list that ends with a name.

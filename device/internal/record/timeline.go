@@ -64,6 +64,8 @@ type Timeline struct {
 	// PendingNewest is the preview with the outbox applied, or nil if that changes nothing: the user's last pending or
 	// failed message, which has no SeqId, or Newest after a pending edit or recall. Only Device.Timelines sets it.
 	PendingNewest *pb.Message `json:"-"`
+	// Failed counts the operations that wait for Retry or Discard. Only Device.Timelines sets it.
+	Failed int `json:"-"`
 	// ActivityMillis is the server time of the newest message, since 1970.
 	ActivityMillis int64 `json:"activity_millis"`
 
@@ -137,6 +139,10 @@ type Timeline struct {
 	Rewound bool   `json:"rewound,omitempty"`
 	Cleared uint64 `json:"cleared,omitempty"`
 	Hiding  bool   `json:"hiding,omitempty"`
+	// ClearedIDs has the ids of the user's messages that were waiting at the last Clear. The floor passes them on
+	// arrival. Withdrawn has those of discarded messages that may still arrive, and are then recalled.
+	ClearedIDs []string `json:"cleared_ids,omitempty"`
+	Withdrawn  []string `json:"withdrawn,omitempty"`
 	// Dialog is what the cluster has of the settings, and Unsent what it has yet to learn.
 	Dialog Dialog       `json:"dialog,omitzero"`
 	Unsent DialogUpdate `json:"unsent,omitzero"`

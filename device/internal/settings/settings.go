@@ -123,7 +123,9 @@ func (s *Settings) Settle(t *ledger.Timeline) {
 	hiddenAt := max(t.HiddenAt, d.HiddenBefore)
 	// A store without terms does not say whether a trim has taken a message away.
 	lasts := hiddenAt > t.Revived && (hiddenAt >= t.First() || s.ledger.Account.Terms)
-	t.Hidden = lasts && t.Newest.GetSeqId() <= t.HiddenTo && t.Unread == 0
+	// The list may tell of a cleared message before that arrives.
+	awaited := hiddenAt >= t.Floor && slices.Contains(t.ClearedIDs, t.Newest.GetMessageId())
+	t.Hidden = t.Unread == 0 && (awaited || (lasts && t.Newest.GetSeqId() <= t.HiddenTo))
 }
 
 // RequestOf converts an update of a timeline for the protocol.

@@ -58,7 +58,8 @@ func (vs *Views) storedWindow(t *ledger.Timeline, v record.View) (w record.Windo
 		}
 	}
 	w.Pending = slices.DeleteFunc(vs.outbox.ForApp(), func(op record.Operation) bool {
-		return op.Timeline != t.ID || op.Kind == record.Append && (w.Newer || !f.Matches(record.OperationTags(&op)))
+		isOutside := op.Kind == record.Append && (w.Newer || !f.Matches(record.OperationTags(&op)))
+		return op.Timeline != t.ID || isOutside || outbox.IsCleared(&t.Timeline, &op)
 	})
 	return w, pages
 }

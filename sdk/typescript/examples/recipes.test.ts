@@ -186,7 +186,8 @@ test("messages wait while offline, and rejected ones are discarded or tried agai
 
   await cluster.cli("participants", id, "--add", bobPrincipal, "--role", "reader");
   await bob.setOnline(true);
-  await shows(bob, "lunch?", "no (not sent: PERMISSION_DENIED)", "yes (not sent: PERMISSION_DENIED)");
+  const refused = "(not sent: You are not allowed to do this here.)";
+  await shows(bob, "lunch?", "no " + refused, "yes " + refused);
 
   await cluster.cli("participants", id, "--add", bobPrincipal, "--role", "writer");
   const { pending } = await windowOf(bob, id, (w) => w.timeline.role === "writer");

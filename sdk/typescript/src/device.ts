@@ -69,6 +69,16 @@ export class Device {
     return this.submit({ ...content, kind: "edit", timeline, target: seq });
   }
 
+  /**
+   * Is edit for a message that is named by its id, and may still be in the outbox. That message is then sent with the
+   * new content, also if it has failed. If the cluster has the old content already, an edit with the returned id
+   * follows. It fails unless the outbox or the newest 256 stored entries have the message.
+   */
+  async amend(timeline: string, messageId: string, content: Content): Promise<string> {
+    checkContent(content);
+    return this.submit({ ...content, kind: "edit", timeline, targetId: messageId });
+  }
+
   /** Takes the content of a message away for good. */
   recall(timeline: string, seq: number): Promise<string> {
     return this.submit({ kind: "recall", timeline, target: seq });
@@ -102,23 +112,30 @@ export class Device {
   }
 
   /**
+   * Returns a submission with its id and its client time. Submitting that again, also after a restart, sends nothing
+   * twice. So an app can note it at once, and submit it again if the page was closed before `submit` has resolved.
+   */
+  prepare(given: Submission): Submission & { id: string; clientTime: string } {
+    checkSubmission(given);
+    const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
+    return { ...given, id: given.id || randomId(), clientTime: given.clientTime || now };
+  }
+
+  /**
    * Puts an operation into the outbox, and returns its id. It fails if the cluster would find it invalid.
    *
    * It adds a salt to an append or an edit, so that nobody can confirm a guess of the content after a recall. The salt
    * needs 35 of the 4,096 bytes for attributes, and is left out if they have no room. No Device shows salts to its app.
    */
-  async submit(given: Submission): Promise<string> {
-    checkSubmission(given);
-    const id = given.id || randomId();
-    const now = given.kind === "append" ? new Date(Date.now() + this.#engine.clockOffset).toISOString() : "";
+  async submit(submission: Submission): Promise<string> {
+    const given = this.prepare(submission);
     const replace = given.replace || (given.kind === "edit" && given.merge === false);
     const merge = given.merge || (given.kind === "edit" && !replace); // a tab of 0.6 merges only on request
     const payload = merge && (given.payload ?? null) === null ? undefined : toBase64(given.payload ?? "");
     const attributes = attributesOf(given);
     if (given.kind === "append" && !(silentAttribute in attributes)) this.#typing.reset(given.timeline);
-    const clientTime = given.clientTime || now;
-    await this.#engine.run("submit", { ...given, id, payload, attributes, merge, replace, clientTime });
-    return id;
+    await this.#engine.run("submit", { ...given, payload, attributes, merge, replace });
+    return given.id;
   }
 
   /** Sends an operation again that has a reason, with the same id. After DIVERGED, the event "refused" follows. */
@@ -126,7 +143,7 @@ export class Device {
     return this.#engine.run("retry", timeline, id);
   }
 
-  /** Takes an operation out of the outbox, if it is still there. An earlier attempt may still arrive. */
+  /** Takes an operation out of the outbox, if it is still there. A message that still arrives is recalled. */
   discard(timeline: string, id: string): Promise<void> {
     return this.#engine.run("discard", timeline, id);
   }
@@ -237,14 +254,17 @@ export class Device {
     return this.updateDialog(timeline, update);
   }
 
-  /** Takes the messages that a timeline has so far away from the user, on all devices. */
+  /**
+   * Takes the messages that a timeline has so far away from the user, on all devices. The messages that wait in the
+   * outbox are still sent, and then cleared too, unless another message comes before them.
+   */
   clear(timeline: string): Promise<void> {
     return this.#engine.run("clear", timeline);
   }
 
   /**
-   * Is clear, and takes the timeline out of each device's list until its next message: "delete for me". A pending
-   * message or a failed operation keeps it in this device's list, until that is sent or discarded.
+   * Is clear, and takes the timeline out of each device's list until its next message: "delete for me". A failed
+   * operation keeps it in this device's list, until that is discarded.
    */
   hide(timeline: string): Promise<void> {
     return this.#engine.run("hide", timeline);
@@ -367,7 +387,7 @@ export class Device {
 
   /**
    * Observes the list of conversations: those that the user has or has left, and other timelines with messages or
-   * operations. It leaves out the inbox, `pushes`, the settings, and hidden ones without a pending message or a failed
+   * operations. It leaves out the inbox, `pushes`, the settings, and hidden ones without a later message or a failed
    * operation. The pinned ones come before the others, each with the newest message first.
    */
   timelines(observer: (timelines: Timeline[]) => void): Unsubscribe {

@@ -3,6 +3,7 @@ export { openShared } from "./tabs.js";
 export type { Content, Options, SharedOptions, Submission, SyncOptions } from "./options.js";
 export type { Marks, Phase, Status, Unsubscribe } from "./engine.js";
 export { DeviceError, SignedOut } from "./errors.js";
+export { refusalOf, type Explanation } from "./refusal.js";
 export { setCryptography, type Cryptography } from "./platform.js";
 export { Priority, Doubt, lifetimeAttribute, lifetimeOf } from "./timeline.js";
 export type { Audience, Config, Event, EventKind, Kind, Operation, Role, State, Stats, Timeline } from "./timeline.js";

@@ -43,6 +43,10 @@ export interface TimelineInternals {
   cleared?: number;
   /** @internal The cluster has yet to learn hiddenAt. */
   hiding?: boolean;
+  /** @internal The ids of the user's messages that were waiting at the last clear. The floor passes them on arrival. */
+  clearedIds?: string[];
+  /** @internal The ids of discarded messages that may still arrive, and are then recalled. */
+  withdrawn?: string[];
   /** @internal What the cluster has of the settings. */
   dialog?: Dialog;
   /** @internal The settings that the cluster has yet to learn. */
@@ -106,6 +110,8 @@ export interface OperationInternals {
   targetId?: string;
   /** @internal A restore has lost that message. The operation gets its new SeqId when it comes back. */
   adrift?: boolean;
+  /** @internal An append was amended after an attempt. If the cluster has that, an edit with this id follows. */
+  editId?: string;
   /** @internal The user#device that queued it before the store was copied. It is sent under that name. */
   sender?: string;
   /** @internal When the participation began that a leave ends, if the device knew that. */

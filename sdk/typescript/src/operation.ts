@@ -1,5 +1,5 @@
 import { reactionOf } from "./tags.js";
-import { silentAttribute, type Draft, type Operation } from "./timeline.js";
+import { silentAttribute, type Draft, type MergingDraft, type Operation, type Timeline } from "./timeline.js";
 
 /** Prepared is an operation that has yet to get its place in the outbox. */
 export type Prepared = Draft & Partial<Operation>;
@@ -24,6 +24,15 @@ export const hasFailed = (op: Operation): boolean => !!op.reason && !op.adrift;
 
 /** Reports whether an operation is a message that a list shows. */
 export const appendsAloud = (op: Operation): boolean => op.kind === "append" && !(silentAttribute in op.attributes);
+
+/** Reports whether the cluster may have an operation. */
+export const mayHaveArrived = (op: Operation): boolean => op.maybe || op.state === "sending" || op.state === "sent";
+
+/** Reports whether a draft is an edit that names its message by id. */
+export const isAmendment = (op: MergingDraft): boolean => op.kind === "edit" && !op.target && !!op.targetId;
+
+/** Reports whether the user has cleared a timeline while an operation waited. No screen shows it then. */
+export const isCleared = (t: Timeline, op: Operation): boolean => !!t.clearedIds?.includes(op.id);
 
 /** Reports whether an operation is to be sent. */
 export const waits = (op: Operation): boolean => !op.reason && (op.state === "queued" || op.state === "unknown");

@@ -68,6 +68,8 @@ export interface Submission extends Content {
   id?: string;
   /** The SeqId that an edit or a recall is about. */
   target?: number;
+  /** Takes the place of `target` in an edit, as in `Device.amend`. */
+  targetId?: string;
   /** In RFC 3339. That of an append is by default the device's clock, corrected by the measured offset. */
   clientTime?: string;
   /** Has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision of the message. */

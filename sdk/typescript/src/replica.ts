@@ -10,12 +10,13 @@ import { reweigh } from "./parts/ledger/bytes.js";
 import { refuse, renew } from "./parts/ledger/changes.js";
 import { reviewConversations } from "./parts/ledger/conversations.js";
 import { Ledger } from "./parts/ledger/ledger.js";
-import { broadcast, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
+import { broadcast, frozen, noAccess, track, want, type Tracked } from "./parts/ledger/tracked.js";
 import { recount } from "./parts/ledger/unread.js";
 import { outdateMarks, unsentFollowing } from "./parts/ledger/viewing.js";
 import { markUnread } from "./parts/marks/marks.js";
-import { merged } from "./parts/outbox/merging.js";
-import { addSalt } from "./parts/outbox/salting.js";
+import { withdraw } from "./parts/outbox/amending.js";
+import { finishEdits } from "./parts/outbox/done.js";
+import { admit, submit } from "./parts/outbox/submit.js";
 import { setFollowing } from "./parts/threads/threads.js";
 import { progressOf } from "./progress.js";
 import { request, requestWithHello } from "./requests.js";
@@ -27,7 +28,7 @@ import {
   newTimeline, Priority, type ConditionalDraft, type Config, type DialogUpdate, type Draft, type MergingDraft,
   type Operation, type Output, type Stats, type TimedDraft, type Timeline, type Usage, type View, type Window,
 } from "./timeline.js";
-import { check, checkConfig, checkDraft, checkSeq, checkTags, checkTimeline } from "./validate.js";
+import { check, checkConfig, checkSeq, checkTags, checkTimeline } from "./validate.js";
 import type { GatewayFrame, Message, Welcome } from "./wire.js";
 
 type Work = (p: Parts) => void | Promise<void>;
@@ -288,13 +289,13 @@ export class Replica {
   /** Takes the messages that a timeline has so far away from the user, on all devices. */
   async clear(now: number, id: string): Promise<Output> {
     this.#checkNoFeed(id);
-    return this.#stepIn(now, id, (p) => p.marks.clear(p.ledger.change(id)!, false));
+    return this.#stepIn(now, id, (p) => p.marks.clear(p.ledger.change(id)!, false, p.outbox.waiting(id)));
   }
 
   /** Is clear, and also takes the timeline out of the list on all devices until its next message. */
   async hide(now: number, id: string): Promise<Output> {
     this.#checkNoFeed(id);
-    return this.#stepIn(now, id, (p) => p.marks.clear(p.ledger.change(id)!, true));
+    return this.#stepIn(now, id, (p) => p.marks.clear(p.ledger.change(id)!, true, p.outbox.waiting(id)));
   }
 
   /**
@@ -338,26 +339,20 @@ export class Replica {
 
   /**
    * Puts an operation into the outbox. It fails, and changes nothing, if the cluster would find it invalid or the
-   * outbox has its id already. A timeline that the device does not know is followed in the background. With `salted`,
-   * an append or an edit gets a salt among its attributes, as those of a Device do.
+   * outbox has its id with other content. A timeline that the device does not know is followed in the background. With
+   * `salted`, an append or an edit gets a salt among its attributes, as those of a Device do.
    */
   async submit(
     now: number, draft: Draft | ConditionalDraft | TimedDraft | MergingDraft, { salted = false } = {},
   ): Promise<Output> {
-    if (draft.kind === "edit" && !("replace" in draft && draft.replace)) {
-      draft = merged(draft, await this.#guarded(() => this.#parts.outbox.latest(draft)));
-    }
-    checkDraft(draft);
-    if (this.#parts.outbox.operation(draft.timeline, draft.id)) {
-      throw new DeviceError("MESSAGE_ID_CONFLICT", `the outbox has ${JSON.stringify(draft.id)} already`);
-    }
+    const admitted = await admit(this.#parts, now, draft, (read) => this.#guarded(read));
     return this.#step(now, async (p) => {
+      if (!admitted) return;
       const t = p.ledger.timelines.get(draft.timeline) ?? (await p.ledger.create(draft.timeline, 0));
-      p.settings.replaceMute(draft);
+      p.settings.replaceMute(admitted);
       const root = draft.kind === "append" ? threadOf(draft) : 0;
       if (unsentFollowing(t, root) === false) setFollowing(p.ledger.change(t.id)!, root, true); // a reply ends a leave
-      const prepared = await p.outbox.prepare(t, draft);
-      p.outbox.enqueue(salted && draft.kind !== "leave" ? await addSalt(p.ledger, prepared) : prepared);
+      await submit(p, t, admitted, salted);
     });
   }
 
@@ -366,11 +361,11 @@ export class Replica {
     return this.#step(now, (p) => p.outbox.retry(timeline, id));
   }
 
-  /** Takes an operation out of the outbox, if it is still there. An attempt that has left the device may arrive. */
+  /** Takes an operation out of the outbox, if it is still there. A message that still arrives is recalled. */
   discard(now: number, timeline: string, id: string): Promise<Output> {
     return this.#step(now, (p) => {
       const op = p.outbox.operation(timeline, id);
-      if (op) p.outbox.discard(op);
+      if (op) withdraw(p.ledger, p.outbox, op);
     });
   }
 
@@ -447,12 +442,14 @@ async function settle(p: Parts, t: Tracked): Promise<void> {
   if (!p.ledger.timelines.has(t.id)) return; // it was forgotten
   await p.catchUps.skipBlindly(t);
   await p.stream.dropUnreached(t);
+  if (t.clearedIds && !frozen(t)) await p.marks.clearArrived(t, p.outbox.waiting(t.id));
   p.ledger.storePreview(t);
   if (t.floor !== t.saved?.floor) outdateMarks(t);
   await recount(p.ledger, t);
   await p.threads.settleThreads(t);
   t.newestBlocked = p.blocks.has(t.newest?.sender) || undefined;
   p.outbox.forgetSent(t);
+  await finishEdits(p.ledger, p.outbox, t);
   if (t.left) p.resets.settleLeft(t);
   t.stale &&= !p.ledger.isFeed(t.id);
   if (!t.saved && p.ledger.account.forgotten?.includes(t.id)) {

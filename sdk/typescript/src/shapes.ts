@@ -36,6 +36,7 @@ const content: Shape<Content> = {
 
 const submission: Shape<Submission> = {
   ...content, kind: text, timeline: text, id: text, target: amount, clientTime: text, expectedRevision: amount,
+  targetId: text,
 };
 
 const update: Shape<DialogUpdate> = {

@@ -58,6 +58,8 @@ export interface Timeline extends TimelineInternals {
    * SeqId, or newest after a pending edit or recall. Only `Device.timelines` sets it.
    */
   pendingNewest?: Message;
+  /** How many operations wait for retry or discard, if any. Only `Device.timelines` sets it. */
+  failed?: number;
   /** The server time of the newest message, since 1970. */
   activityMillis: number;
 
@@ -140,7 +142,8 @@ export const optionalFields = [
   "collapsedThreads", "unreadReplies", "unreadThreads", "threads", "mainLine", "mainOnly", "unsentRead",
   "unsentFollows", "revived", "hiddenTo", "direct", "newestBlocked", "notificationLevel",
   "timerSeconds", "timers", "blanks", "blankMillis", "unsummed", "termless",
-  "channel", "quietReactions", "reactionKeys", "reactionsPerUser", "quietRun", "conversation",
+  "channel", "quietReactions", "reactionKeys", "reactionsPerUser", "quietRun", "conversation", "clearedIds",
+  "withdrawn",
 ] as const;
 
 /** Role is what a participant may do. */
@@ -222,8 +225,8 @@ export type ConditionalDraft = Draft & Pick<Operation, "expectedRevision">;
 /** TimedDraft is one that may also have a timer of its own. */
 export type TimedDraft = ConditionalDraft & Pick<Operation, "timerSeconds">;
 
-/** MergingDraft is one that may also say whether an edit keeps what it does not name. */
-export type MergingDraft = TimedDraft & { merge?: boolean; replace?: boolean };
+/** MergingDraft is one that may also say whether an edit keeps what it does not name, or name its target by id. */
+export type MergingDraft = TimedDraft & { merge?: boolean; replace?: boolean; targetId?: string };
 
 /** Event is something that the app is told, after it was stored. */
 export type Event =

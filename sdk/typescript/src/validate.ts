@@ -2,7 +2,7 @@
 
 import { sizeOf, utf8 } from "./encoding.js";
 import { DeviceError } from "./errors.js";
-import { takesTimer } from "./operation.js";
+import { isAmendment, takesTimer } from "./operation.js";
 import { brokenRule, reactionOf, splitTags } from "./tags.js";
 import { maxSeconds, silentAttribute, type MergingDraft, type Config } from "./timeline.js";
 
@@ -68,7 +68,7 @@ export function checkDraft(draft: MergingDraft): void {
   check(!clientTime || isTime(clientTime), "client_time", "must be in RFC 3339");
   checkSeq("target", target);
   const revises = kind === "edit" || kind === "recall";
-  const fits = revises ? target > 0 : (kind === "append" || kind === "leave") && target === 0;
+  const fits = revises ? target > 0 || isAmendment(draft) : (kind === "append" || kind === "leave") && target === 0;
   check(fits, "kind", "must be append or leave without a target, or edit or recall with one");
   const timer = draft.timerSeconds ?? 0;
   check(timer !== draft.timerSeconds || takesTimer(draft), "timerSeconds", "goes with an append that is no reaction");

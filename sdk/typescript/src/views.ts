@@ -1,5 +1,5 @@
 import { nanosOf, userOf } from "./encoding.js";
-import { appendsAloud, hasFailed } from "./operation.js";
+import { appendsAloud, hasFailed, isCleared } from "./operation.js";
 import { withPendingNewest } from "./pending.js";
 import { hasDialogs, type Operation, type Timeline } from "./timeline.js";
 import type { Message } from "./wire.js";
@@ -24,11 +24,12 @@ export function rowsOf(timelines: Timeline[], outbox: Operation[], reader: strin
   const pending = new Map<string, Operation[]>(outbox.map((op) => [op.timeline, []]));
   for (const op of outbox) pending.get(op.timeline)!.push(op);
   return timelines.flatMap((t) => {
-    const operations = pending.get(t.id) ?? [];
+    const operations = pending.get(t.id)?.filter((op) => !isCleared(t, op)) ?? [];
     const belongs = t.listed || t.left || t.role || t.announced > 0 || operations.length > 0;
     const hidden = t.hidden && !operations.some((op) => appendsAloud(op) || hasFailed(op));
     if (!belongs || hidden || t.id === "settings/" + userOf(reader)) return [];
-    return withPendingNewest(t, operations, reader);
+    const failed = operations.filter(hasFailed).length;
+    return withPendingNewest(failed > 0 ? { ...t, failed } : t, operations, reader);
   });
 }
 

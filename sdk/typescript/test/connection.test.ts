@@ -144,7 +144,8 @@ test("an operation is given up by its age, and an invalid one is refused", async
   ];
   await Promise.all(invalid.map((call) => assert.rejects(call, { reason: "INVALID_ARGUMENT" })));
   await device.submit({ kind: "append", timeline: "room", id: "1" });
-  await assert.rejects(device.submit({ kind: "append", timeline: "room", id: "1" }), { reason: "MESSAGE_ID_CONFLICT" });
+  const other = device.submit({ kind: "append", timeline: "room", id: "1", payload: "other" });
+  await assert.rejects(other, { reason: "MESSAGE_ID_CONFLICT" });
   pass(5000);
   await until(device.outbox.bind(device), ([op]) => op!.state === "rejected" && op!.reason === "GAVE_UP");
 });

@@ -278,3 +278,35 @@ test("what the user does offline shows at once, and no call that comes too late 
   const { messages } = await sees((w) => texts(w) === "changed " && w.pending.length === 0);
   assert.deepEqual([messages[1]!.type, messages[1]!.attributes], ["image", { file: "cat" }]);
 });
+
+test("the user changes its mind about messages that are on their way", async (t) => {
+  const { bob, conv, open, dialog } = await setUp(t, socket);
+  const { device, sees } = await open("phone");
+  const rests = (want: string) => sees((w) => texts(w) === want && w.pending.length === 0);
+  const rows = (met: (all: Timeline[]) => boolean) => until(device.timelines.bind(device), met);
+
+  const typed = device.prepare({ kind: "append", timeline: conv, payload: "typo" });
+  await device.submit(typed);
+  await device.submit(JSON.parse(JSON.stringify(typed)));
+  await device.amend(conv, typed.id, { payload: "fixed" });
+  await rests("fixed");
+  await device.amend(conv, typed.id, { payload: "stored" });
+  await rests("stored");
+  await assert.rejects(device.amend(conv, "absent", { payload: "lost" }), invalid);
+
+  await device.setOnline(false);
+  await Promise.all([device.recall(conv, 1), device.recall(conv, 1), device.react(conv, 1, "x")]);
+  await device.send(conv, { payload: "bye" });
+  await device.hide(conv);
+  await rows((all) => all.length === 0);
+  await device.setOnline(true);
+  await until(device.outbox.bind(device), (all) => all.length === 0);
+  await device.sync();
+  await rows((all) => all.length === 0);
+  assert.equal((await dialog()).hidden, true);
+  const { messages } = (await cluster.call("Read", { timeline: conv })) as wire.ReadResponse;
+  assert.deepEqual([textOf(messages!.at(-1)!), messages!.at(-1)!.sender], ["bye", bob + "#phone"]);
+
+  await Promise.all([device.leave(conv), device.leave(conv)]);
+  await until(device.outbox.bind(device), (all) => all.length === 0);
+});

@@ -1,10 +1,11 @@
 // This runs the scripts that testdata/device/README.md describes.
 
 import { isDeepStrictEqual } from "node:util";
-import { Memory, Replica, seqOf, textOf, totalsOf } from "@tidemark/device";
+import { Memory, refusalOf, Replica, seqOf, textOf, totalsOf } from "@tidemark/device";
 import type { Batch, DeviceFrame, Event, GatewayFrame, Output, Priority, Store, Timeline } from "@tidemark/device";
 import type { Message, TagCount, Window } from "@tidemark/device";
 import { nanosOf } from "../dist/encoding.js";
+import { hasFailed } from "../dist/operation.js";
 import { notificationLevels } from "../dist/timeline.js";
 import { rowsOf } from "../dist/views.js";
 
@@ -34,7 +35,7 @@ interface Input {
   around?: number;
   after?: number;
   operation?: Parameters<Replica["submit"]>[1] &
-    { client_time?: string; expected_revision?: number; timer_seconds?: number };
+    { client_time?: string; expected_revision?: number; timer_seconds?: number; target_id?: string };
   update?: Parameters<Replica["updateDialog"]>[2] &
     { muted_until_millis?: number; marked_unread?: boolean; notification_level?: number };
   tag?: string;
@@ -142,8 +143,9 @@ export class Player {
         return output ?? r.tick(at);
       }
       case "submit": {
-        const { client_time: clientTime, expected_revision: expectedRevision, timer_seconds } = operation!;
-        return r.submit(at, { ...operation!, clientTime, expectedRevision, timerSeconds: timer_seconds });
+        const { client_time: clientTime, expected_revision: expectedRevision, timer_seconds, target_id } = operation!;
+        const renamed = { clientTime, expectedRevision, timerSeconds: timer_seconds, targetId: target_id };
+        return r.submit(at, { ...operation!, ...renamed });
       }
       case "retry": return r.retry(at, timeline, id);
       case "discard": return r.discard(at, timeline, id);
@@ -229,8 +231,10 @@ function describeTimeline(id: string, t?: Timeline): string {
 /** Returns the line of the badge, the list and the outbox. It is screen.String in Go's device/shown_model_test.go. */
 function describeScreen(r: Replica, user: string): string {
   const rows = rowsOf(r.timelines().filter((t) => !r.isFeed(t.id)), r.outbox(), user).map((t) =>
-    `${t.id}:${t.unread}:${seqOf(t.newest)}${t.pendingNewest ? ">" + describeText(t.pendingNewest) : ""}`);
-  const outbox = r.outbox().map((op) => op.id);
+    `${t.id}:${t.unread}:${seqOf(t.newest)}${t.pendingNewest ? ">" + describeText(t.pendingNewest) : ""}` +
+    (t.failed ? `!${t.failed}` : ""));
+  const outbox = r.outbox().map((op) =>
+    hasFailed(op) ? `${op.id}!${refusalOf(op, r.timeline(op.timeline)).cause}` : op.id);
   return `badge=${totalsOf(r.timelines()).badge} rows=[${rows.join()}] outbox=[${outbox.join()}]`;
 }
 

@@ -1,9 +1,9 @@
-import { textOf, type Device, type Operation, type Status } from "@tidemark/device";
+import { refusalOf, textOf, type Device, type Operation, type Status } from "@tidemark/device";
 
 function pendingLine(operation: Operation): string {
   if (!operation.reason) return `${textOf(operation)} (sending)`;
   const outcome = operation.state === "unknown" ? "not confirmed" : "not sent";
-  return `${textOf(operation)} (${outcome}: ${operation.reason})`;
+  return `${textOf(operation)} (${outcome}: ${refusalOf(operation).text})`;
 }
 
 export function showConversation(device: Device, conversation: string, draw: (lines: string[]) => void) {

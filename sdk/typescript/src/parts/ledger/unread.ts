@@ -83,6 +83,16 @@ function discountReply(ledger: Ledger, t: Tracked, m: Message): void {
   if (threads.nextMention === seqOf(m)) t.threads.nextMention = 0;
 }
 
+/** Reports whether the store has all messages among some SeqIds. */
+export function knows(t: Tracked, first: number, last: number): boolean {
+  for (let next = first; next <= last; ) {
+    const known = find(t.intervals, next) ?? gapAt(t, next);
+    if (!known) return false;
+    next = known.last + 1;
+  }
+  return true;
+}
+
 /**
  * Counts from the store, if that has all that may be unread up to a SeqId. unsure says that the count has replies.
  * They count for nobody if threads were collapsed when they were written.
@@ -91,11 +101,7 @@ export async function countStored(ledger: Ledger, t: Tracked, upTo: number): Pro
   const first = Math.max(t.read + 1, firstOf(t));
   // Views leave out the reactions after the newest message.
   const last = t.selections && t.newest && upTo === t.complete ? Math.min(upTo, seqOf(t.newest)) : upTo;
-  for (let next = first; next <= last; ) {
-    const known = find(t.intervals, next) ?? gapAt(t, next);
-    if (!known) return [];
-    next = known.last + 1;
-  }
+  if (!knows(t, first, last)) return [];
   const tally = { ...noTally };
   let unsure = false;
   for (const m of await ledger.read(t, span(first, last))) {

@@ -1,11 +1,15 @@
 import { num, seqOf } from "../../encoding.js";
+import { span } from "../../intervals.js";
+import { isAloud } from "../../message.js";
 import { mayPass } from "../../problems.js";
+import { firstOf } from "../../timeline.js";
 import type { AckItem, GatewayFrame, TimelineError } from "../../wire.js";
 import { renew } from "../ledger/changes.js";
 import type { Ledger } from "../ledger/ledger.js";
 import {
   endReminder, frozen, hasUnsentMarks, passesOnlyReactions, reachOf, separateMarks, suspect, type Tracked,
 } from "../ledger/tracked.js";
+import { knows } from "../ledger/unread.js";
 import type { Link } from "../link/link.js";
 import { reportDelays } from "../link/progress.js";
 import type { Stream } from "../stream/stream.js";
@@ -98,9 +102,29 @@ export class Marks {
     return !frozen(t) && !t.unackable && t.complete > t.delivered && this.ledger.acknowledges(t.id);
   }
 
-  /** Raises the user's floor above all that the device shows. */
-  async clear(t: Tracked, hide: boolean): Promise<void> {
-    const floor = Math.max(t.complete, seqOf(t.newest), t.unreadThreads?.[0]?.last ?? 0) + 1;
+  /** Raises the user's floor above all that the device shows. `waiting` has the ids of the messages in the outbox. */
+  clear(t: Tracked, hide: boolean, waiting: string[]): Promise<void> {
+    t.clearedIds = waiting.length > 0 ? waiting : undefined;
+    return this.#clearBefore(t, Math.max(t.complete, seqOf(t.newest), t.unreadThreads?.[0]?.last ?? 0) + 1, hide);
+  }
+
+  /**
+   * Extends the last clear to the messages that were waiting then, as they arrive. A floor cannot pass over another
+   * message, so the first one ends that. `waiting` has the ids of the messages that are still in the outbox.
+   */
+  async clearArrived(t: Tracked, waiting: string[]): Promise<void> {
+    const isCleared = (id = "") => t.clearedIds!.includes(id);
+    const arrived = (await this.ledger.read(t, span(firstOf(t), t.complete))).filter(isAloud);
+    let last = 0;
+    while (arrived[0] && isCleared(arrived[0].message_id) && knows(t, firstOf(t), seqOf(arrived[0]))) {
+      last = seqOf(arrived.shift());
+    }
+    const rest = arrived.length > 0 ? [] : waiting.filter((id) => isCleared(id));
+    t.clearedIds = rest.length > 0 ? rest : undefined;
+    if (last > 0) await this.#clearBefore(t, last + 1, (t.hiddenAt ?? 0) >= t.floor && arrived.length === 0);
+  }
+
+  async #clearBefore(t: Tracked, floor: number, hide: boolean): Promise<void> {
     // Other devices may still have what this one has dropped.
     if (floor > t.floor || t.dropped) {
       t.cleared = floor;

@@ -1,20 +1,22 @@
 import { applied, muteOf, pruned } from "../../dialog.js";
 import { contentHash } from "../../digest.js";
-import { millisOf, num, seqOf } from "../../encoding.js";
+import { millisOf, nanosOf, num, seqOf } from "../../encoding.js";
 import { find, span } from "../../intervals.js";
 import { withContent } from "../../message.js";
-import { conflict, diverged, inherited, outdated, takesTimer, waits, writes, type Prepared } from "../../operation.js";
-import { revised } from "../../pending.js";
+import {
+  appendsAloud, conflict, diverged, inherited, isCleared, mayHaveArrived, outdated, takesTimer, waits, writes,
+  type Prepared,
+} from "../../operation.js";
 import { saltAttribute, withoutSalt } from "../../salt.js";
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
 import { referringTo, tagsAttribute, tagsOf, threadOf } from "../../tags.js";
 import { earlier } from "../../terms.js";
 import {
-  firstOf, silentAttribute, type ConditionalDraft, type DialogUpdate, type Operation, type TimedDraft,
+  firstOf, silentAttribute, type ConditionalDraft, type DialogUpdate, type Draft, type Operation, type TimedDraft,
 } from "../../timeline.js";
 import type { Message } from "../../wire.js";
 import { refuse } from "../ledger/changes.js";
-import type { Ledger } from "../ledger/ledger.js";
+import { except, type Ledger } from "../ledger/ledger.js";
 import { endOf, want, type Tracked } from "../ledger/tracked.js";
 import { nameTarget, retarget } from "./targets.js";
 import { fixExpiry, giveTimer } from "./timers.js";
@@ -24,6 +26,8 @@ import { fixExpiry, giveTimer } from "./timers.js";
  * timeline, and needs them to reach the message.
  */
 const maxAfterSent = 63;
+
+const timeOf = (text?: string) => (text ? nanosOf(text) : undefined);
 
 const isConditionalLike = (op: Operation, other: ConditionalDraft) =>
   op.expectedRevision !== undefined && op.timeline === other.timeline && op.target === other.target;
@@ -60,11 +64,10 @@ export class Outbox {
     return this.operations.find((op) => op.timeline === timeline && op.id === id);
   }
 
-  /** Returns the target of a draft after the edits and recalls of the outbox, if the device has it. */
-  async latest({ timeline, target = 0 }: ConditionalDraft): Promise<Message | undefined> {
-    const t = this.ledger.timelines.get(timeline);
-    const m = t && (await this.ledger.shown(t, target));
-    return m && revised(m, this.operations);
+  /** Returns the ids of a timeline's messages that are on their way. */
+  waiting(timeline: string): string[] {
+    const messages = this.operations.filter((op) => op.timeline === timeline && appendsAloud(op) && !op.reason);
+    return messages.map((op) => op.id);
   }
 
   /** Returns the place after the last operation. */
@@ -100,6 +103,11 @@ export class Outbox {
       op.expiresMillis = earlier(end, millisOf(op.expiresAt));
       if (!op.expiresMillis) delete op.expiresMillis;
     }
+    this.announce(op);
+  }
+
+  /** Stores a change of an operation, and tells the app. */
+  announce(op: Operation): void {
     this.#noteMute(op);
     this.storeOperation(op);
     this.ledger.emit({ kind: "outbox", timeline: op.timeline, operation: { ...op } });
@@ -112,6 +120,8 @@ export class Outbox {
 
   /** Stops the sending of an operation. It is rejected only if it was certainly not applied. */
   end(op: Operation, reason: string): void {
+    const t = this.ledger.timelines.get(op.timeline)!;
+    if (isCleared(t, op)) this.ledger.change(t.id)!.clearedIds = except(t.clearedIds, op.id); // the user must see it
     op.reason = reason;
     this.setState(op, op.maybe ? "unknown" : "rejected");
   }
@@ -137,17 +147,47 @@ export class Outbox {
    */
   async echo(t: Tracked, m: Message): Promise<void> {
     const op = this.operation(t.id, m.message_id);
-    const mayBeApplied = op && op.state !== "sent" && (op.maybe || op.state === "sending");
-    if (mayBeApplied && m.sender === (op.sender ?? this.ledger.reader) && (await saysTheSame(op, m))) {
-      op.seqId = seqOf(m);
-      op.reason = "";
-      delete op.detail;
-      if (writes(op)) outdate(t);
-      this.setState(op, "sent");
-    }
+    const mayBeApplied = op && op.state !== "sent" && mayHaveArrived(op) && op.target === seqOf(m.revises);
+    if (mayBeApplied && m.sender === (op.sender ?? this.ledger.reader)) await this.#takeAttempt(t, op, m);
+    if (m.sender === this.ledger.reader && !m.source) this.recallWithdrawn(t, m.message_id!, seqOf(m));
     this.forgetSent(t);
     if (op?.seqId === seqOf(m) && this.operations.includes(op)) this.remove(op); // a withheld entry is not stored
     this.#anchor(t, m);
+  }
+
+  /** Makes an operation sent if an entry with its id and sender has its content, or that before an amendment. */
+  async #takeAttempt(t: Tracked, op: Operation, m: Message): Promise<void> {
+    const same = op.kind !== "append" || (await saysTheSame(op, m));
+    if (!same && (!op.editId || timeOf(m.client_time) !== timeOf(op.clientTime))) return;
+    op.seqId = seqOf(m);
+    op.reason = "";
+    delete op.detail;
+    if (writes(op)) outdate(t);
+    this.setState(op, "sent");
+    if (!same) this.editAfter(op);
+  }
+
+  /** Queues the edit that brings the content of a sent message to the cluster, which has an earlier one. */
+  editAfter(op: Operation): void {
+    if (this.operation(op.timeline, op.editId)) return;
+    const edit: Prepared = {
+      ...op, kind: "edit", id: op.editId!, target: op.seqId, targetId: op.id, clientTime: "", timerSeconds: undefined,
+    };
+    if (!this.ledger.config.overwritingEdits) edit.expectedRevision = this.#revisionAfter(0, edit);
+    this.enqueue(edit);
+  }
+
+  /** Follows the news that a message of this device has got a SeqId. */
+  recallWithdrawn(t: Tracked, targetId: string, target: number): void {
+    if (!this.keep(t, targetId)) return;
+    this.enqueue({ kind: "recall", id: `recall-${target}-${this.ledger.now}`, timeline: t.id, target, targetId });
+  }
+
+  /** Ends the withdrawal of a message, and reports whether there was one. */
+  keep(t: Tracked, id: string): boolean {
+    const withdrawn = !!t.withdrawn?.includes(id);
+    if (withdrawn) this.ledger.change(t.id)!.withdrawn = except(t.withdrawn, id);
+    return withdrawn;
   }
 
   /** Has the operations that are adrift follow their target, if that is this message of the cluster. */
@@ -280,27 +320,26 @@ export class Outbox {
   }
 
   /** Returns what the app has submitted, with what the device knows of its target and its timer. */
-  async prepare(t: Tracked, draft: TimedDraft): Promise<Prepared> {
+  async prepare(t: Tracked, draft: TimedDraft, edited?: Message): Promise<Prepared> {
     // The app may pass a copy of another operation, so only the fields of a draft are taken.
     const { kind, id, timeline, target, type, payload, attributes, clientTime, expectedRevision } = draft;
     const op: Prepared = { kind, id, timeline, target, type, payload, attributes, clientTime, expectedRevision };
     op.timerSeconds = draft.timerSeconds ?? undefined;
     await nameTarget(this.ledger, t, op);
     giveTimer(t, op);
-    if (kind === "edit") await this.#prepareEdit(t, op);
+    if (kind === "edit") await this.#prepareEdit(op, edited);
     return op;
   }
 
   /** Keeps a message's silence, tags and terms, and adds the condition unless overwritingEdits. */
-  async #prepareEdit(t: Tracked, edit: Prepared): Promise<void> {
-    const m = await this.ledger.shown(t, edit.target!);
+  async #prepareEdit(edit: Prepared, m?: Message): Promise<void> {
     if (m?.silent) edit.attributes = { [silentAttribute]: "", ...edit.attributes };
     // An edit before it in the outbox has newer tags. An empty attribute removes them.
     const before = this.operations.filter((op) =>
       op.kind === "edit" && op.timeline === edit.timeline && op.target === edit.target && !op.reason);
     edit.attributes = { [tagsAttribute]: (before.at(-1) ?? m)?.attributes?.[tagsAttribute] ?? "", ...edit.attributes };
     if (tagsOf(edit).length === 0) delete edit.attributes[tagsAttribute];
-    const root = num(m?.thread_seq_id);
+    const root = num(m?.thread_seq_id) || threadOf({ attributes: m?.attributes });
     if (root && !threadOf(edit)) edit.attributes = referringTo(edit.attributes, root);
     fixExpiry(edit, m?.expires_at);
     if (!this.ledger.config.overwritingEdits) edit.expectedRevision ??= await this.#knownRevision(edit);
@@ -308,9 +347,14 @@ export class Outbox {
 
   /** Returns the revision of a target that the device has, with its own edits that have yet to come back. */
   async #knownRevision(op: ConditionalDraft): Promise<number | undefined> {
-    const m = await this.ledger.shown(this.ledger.timelines.get(op.timeline)!, op.target!);
+    const m = await this.ledger.shown(this.ledger.timelines.get(op.timeline)!, op.target ?? 0);
+    return m && this.#revisionAfter(num(m.revision?.revision), op);
+  }
+
+  /** Returns the revision that follows from a known one and the sent edits of an operation's target. */
+  #revisionAfter(revision: number, op: ConditionalDraft): number {
     const sent = this.operations.filter((other) => other.state === "sent" && isConditionalLike(other, op));
-    return m && Math.max(num(m.revision?.revision), ...sent.map((other) => other.expectedRevision! + 1));
+    return Math.max(revision, ...sent.map((other) => other.expectedRevision! + 1));
   }
 
   /**
@@ -345,12 +389,11 @@ export class Outbox {
 }
 
 /** Compares an append by the hash of what was appended, which a later revision leaves alone. */
-async function saysTheSame(op: Operation, m: Message): Promise<boolean> {
-  if (op.target !== seqOf(m.revises)) return false;
+export async function saysTheSame(op: Draft, m: Message): Promise<boolean> {
   const appended = withContent({ sender: m.sender, client_time: op.clientTime }, op);
   // The cluster may have added a salt. If that is gone, the cluster's answer decides.
   const stored = op.attributes?.[saltAttribute] === undefined ? withoutSalt(m) : m;
-  return op.kind !== "append" || (await contentHash(stored)) === (await contentHash(appended));
+  return (await contentHash(stored)) === (await contentHash(appended));
 }
 
 /** Notes that the device has written since it listed the participants. */

@@ -4,11 +4,13 @@ import { mayHaveApplied, mayPass } from "../../problems.js";
 import { historyOf } from "../../store.js";
 import { withTerms } from "../../terms.js";
 import { Doubt, type Operation } from "../../timeline.js";
-import type { AppendRequest, DeviceFrame, GatewayFrame, Message, Problem } from "../../wire.js";
+import type { AppendRequest, DeviceFrame, GatewayFrame, Message } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import type { Tracked } from "../ledger/tracked.js";
 import type { Link } from "../link/link.js";
+import { earlierAttempt } from "./amending.js";
 import type { Audiences } from "./audiences.js";
+import { isDone } from "./done.js";
 import type { Outbox } from "./outbox.js";
 import { expiryIn, fixExpiry, timerFields } from "./timers.js";
 
@@ -108,7 +110,7 @@ export class Sender {
     op.attempts++;
     this.outbox.setState(op, "sending");
     if (writes(op)) this.audiences.countWrites(t, 1);
-    const request = this.#requestOf(op);
+    const [request, editId] = [this.#requestOf(op), op.editId];
     if (after) request.after = this.#requests.get(after);
     if (this.link.v2 && request.append) request.accept_echo = true;
     const id = this.link.ask("outbox", request, (f) => {
@@ -119,7 +121,8 @@ export class Sender {
         this.ledger.pending.add(t);
         if (!f.problem) this.audiences.wrote(t, f);
       }
-      this.#answered(op, f);
+      if (seqOf(f.append) > 0 && !forgotten) this.outbox.recallWithdrawn(t, op.id, seqOf(f.append));
+      this.#answered(op, f, op.editId !== editId);
     });
     this.#requests.set(op, id);
   }
@@ -138,21 +141,26 @@ export class Sender {
     return { revise: { ...about, seq_id: String(op.target), ...change, ...condition } };
   }
 
-  #answered(op: Operation, f: GatewayFrame): void {
+  /** Takes the answer to an operation. With `amended`, the request had an earlier content. */
+  #answered(op: Operation, f: GatewayFrame, amended: boolean): void {
     const { append, revise, set_participants, problem: p } = f;
     if (op.state !== "sending") return; // its echo came first
-    const seq = seqOf(append ?? revise);
+    const earlier = earlierAttempt(op, p);
+    const seq = earlier || seqOf(append ?? revise);
     if (set_participants) {
       this.ledger.setQuit(op.timeline, true);
       this.outbox.finish(op);
-    } else if (isDone(op, p)) {
-      this.outbox.remove(op);
+    } else if (isDone(this.ledger, op, p?.title)) {
+      this.outbox.finish(op);
+    } else if (op.kind === "append" && op.expiresAt && p?.title === "REDACTED") {
+      this.outbox.remove(op); // its timer has ended
     } else if (seq > 0) {
       const t = this.ledger.change(op.timeline)!;
       op.seqId = seq;
       t.announced = Math.max(t.announced, seq);
       fixExpiry(op, expiryIn(f, op));
       this.outbox.setState(op, "sent");
+      if (amended || earlier) this.outbox.editAfter(op);
       this.outbox.forgetSent(t);
     } else if (this.link.wasHeldBack(p)) {
       op.attempts--;
@@ -163,19 +171,16 @@ export class Sender {
       if (op.kind === "leave") this.link.doubtOutcome(p);
       this.link.pauseOutbox(p);
       this.outbox.requeue(op);
+    } else if (amended) {
+      this.outbox.requeue(op);
     } else {
+      if (p?.title === conflict) this.ledger.change(op.timeline); // for finishEdits
       // The cluster looks an id up before it finds either, so no earlier attempt was applied.
       op.maybe &&= p?.title !== "MESSAGE_ID_CONFLICT" && p?.title !== conflict;
       if (p?.detail) op.detail = p.detail;
       this.outbox.end(op, p?.title ?? "");
     }
   }
-}
-
-/** Reports whether a refusal says that a repeated operation has nothing left to do. */
-function isDone(op: Operation, p?: Problem): boolean {
-  if (op.kind === "append") return !!op.expiresAt && p?.title === "REDACTED";
-  return !!op.restored && op.kind === "recall" && (p?.title === "REDACTED" || p?.title === "MESSAGE_NOT_FOUND");
 }
 
 /** Builds the entry that the gateway has left out. The stream checks its digest as that of any other. */

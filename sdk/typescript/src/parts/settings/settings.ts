@@ -104,7 +104,9 @@ export class Settings {
     const hiddenAt = Math.max(t.hiddenAt ?? 0, hiddenBefore);
     // A store without terms does not say whether a trim has taken a message away.
     const lasts = hiddenAt > (t.revived ?? 0) && (hiddenAt >= firstOf(t) || this.ledger.account.terms);
-    t.hidden = (lasts && seqOf(t.newest) <= (t.hiddenTo ?? 0) && t.unread === 0) || undefined;
+    // The list may tell of a cleared message before that arrives.
+    const awaited = hiddenAt >= t.floor && !!t.clearedIds?.includes(t.newest?.message_id ?? "");
+    t.hidden = (t.unread === 0 && (awaited || (lasts && seqOf(t.newest) <= (t.hiddenTo ?? 0)))) || undefined;
   }
 
   /** Holds settings back behind what the user did earlier and would undo them: a mark ends a reminder. */

@@ -4,6 +4,7 @@
 import { seqOf } from "../../encoding.js";
 import { covers, find, only, span, union, without, type Interval, type Intervals } from "../../intervals.js";
 import { isPendingIn, sameFilter } from "../../message.js";
+import { isCleared } from "../../operation.js";
 import { revised } from "../../pending.js";
 import { reactionOf, rootOf, threadTag } from "../../tags.js";
 import { firstOf, type View, type Window } from "../../timeline.js";
@@ -76,7 +77,7 @@ export class Views {
     const messages = [...older.messages, ...newer.messages].map((m) => revised(m, applied));
     const awaitsAnchor = Math.min(around, t.announced) > t.complete && !t.left; // the stream brings it
     const pending = this.outbox.operations.filter((op) =>
-      op.timeline === t.id && isPendingIn(v, op) && !(newer.more && op.kind === "append"));
+      op.timeline === t.id && isPendingIn(v, op) && !isCleared(t, op) && !(newer.more && op.kind === "append"));
     const blocked = messages.filter((m) => this.blocks.has(m.sender)).map(seqOf);
     const window = {
       timeline: t.saved!,

@@ -132,6 +132,10 @@ class Device private constructor(private val client: Client) {
     suspend fun edit(timeline: String, seq: Long, content: Content): String =
         client.command("edit", "timeline" to timeline, "seq" to seq, "content" to content.encoded()).decode()
 
+    /** Is [edit] for a message that is named by its id, and may still be in the outbox. */
+    suspend fun amend(timeline: String, id: String, content: Content): String =
+        client.command("amend", "timeline" to timeline, "id" to id, "content" to content.encoded()).decode()
+
     /** Takes the content of a message away for good. */
     suspend fun recall(timeline: String, seq: Long): String =
         client.command("recall", "timeline" to timeline, "seq" to seq).decode()
@@ -162,7 +166,7 @@ class Device private constructor(private val client: Client) {
         client.command("retry", "timeline" to timeline, "id" to id)
     }
 
-    /** Takes an operation out of the outbox, if it is still there. An earlier attempt may still arrive. */
+    /** Takes an operation out of the outbox, if it is still there. A message that still arrives is recalled. */
     suspend fun discard(timeline: String, id: String) {
         client.command("discard", "timeline" to timeline, "id" to id)
     }

@@ -52,6 +52,8 @@ data class Timeline(
     val reactionsPerUser: Long = 0,
     /** The preview with the outbox applied, or null if that changes nothing. Only the list has it. */
     val pendingNewest: Message? = null,
+    /** How many operations wait for a retry or a discard. Only the list has it. */
+    val failed: Int = 0,
 )
 
 /** SeqIds, with both ends included. */
