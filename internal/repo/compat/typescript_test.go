@@ -30,7 +30,8 @@ func buildPackage(t *testing.T, from string) string {
 	return dir
 }
 
-// buildTests compiles the tests of the sources in from against a built package.
+// buildTests compiles the tests of the sources in from against a built package. It uses the tree's tools, which
+// have @types/sql.js only because the tests of 0.6 import it.
 func buildTests(t *testing.T, from, built string) {
 	t.Helper()
 	output(t, filepath.Join(from, typeScriptDir), "cp", "-R", "test", "examples", built)
