@@ -19,9 +19,10 @@ const (
 	// room has roomMessages messages of roomSenders in turn. A reaction and an edit by "mod" follow each.
 	room         = "conv/room"
 	roomMessages = 12
-	// desert has two messages of ann, and between them more entries than two pages may leave out.
+	// desert has two messages of ann#phone, and between them more of ann#laptop than two pages may read in vain. The
+	// index of senders knows only users, so it would skip those of another user at no cost.
 	desert        = "conv/desert"
-	desertEntries = 102_000
+	desertEntries = 20_000
 	// deleted had deletedMessages messages.
 	deleted         = "conv/deleted"
 	deletedMessages = 3
@@ -36,7 +37,7 @@ func TestReadSyncAndAck(t *testing.T) {
 		s.open(nil)
 		s.each(s.warmUp)
 		reads := append(s.fillRoom(), s.fillDesert()...)
-		s.fill(deleted, deletedMessages)
+		s.fill(deleted, "bob", deletedMessages)
 		_, err := s.admin.DeleteTimeline(s.context(), deleted)
 		must(t, err)
 		syncs := s.prepareSyncs()
@@ -63,10 +64,10 @@ type expectedRead struct {
 	sparse bool
 }
 
-func (s *stage) fill(timeline string, n int) {
+func (s *stage) fill(timeline, sender string, n int) {
 	for batch := range slices.Chunk(make([]client.Draft, n), 1000) {
 		for i := range batch {
-			batch[i] = client.Draft{Timeline: tidemark.TimelineID(timeline), Sender: "bob", Payload: []byte("x")}
+			batch[i] = client.Draft{Timeline: tidemark.TimelineID(timeline), Sender: sender, Payload: []byte("x")}
 		}
 		_, err := s.admin.AppendBatch(s.context(), batch)
 		must(s.tb, err)
@@ -127,12 +128,12 @@ func (s *stage) fillRoom() []expectedRead {
 }
 
 func (s *stage) fillDesert() []expectedRead {
-	_, first := s.mustAppend(desert, "ann")
-	s.fill(desert, desertEntries)
-	_, last := s.mustAppend(desert, "ann")
+	_, first := s.mustAppend(desert, "ann#phone")
+	s.fill(desert, "ann#laptop", desertEntries)
+	_, last := s.mustAppend(desert, "ann#phone")
 	return []expectedRead{
-		{desert, Selection{Sender: "ann", Reverse: true}, []Message{first, last}, true},
-		{desert, Selection{Sender: "ann", EndSeqID: last.SeqID - 1}, []Message{first}, true},
+		{desert, Selection{Sender: "ann#phone", Reverse: true}, []Message{first, last}, true},
+		{desert, Selection{Sender: "ann#phone", EndSeqID: last.SeqID - 1}, []Message{first}, true},
 	}
 }
 

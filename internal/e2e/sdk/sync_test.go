@@ -29,7 +29,7 @@ type syncs struct {
 func (s *stage) prepareSyncs() *syncs {
 	y := &syncs{stored: map[string][]Message{}}
 	for _, timeline := range []string{plain, trimmed, forked, quiet} {
-		s.fill(timeline, syncMessages)
+		s.fill(timeline, "bob", syncMessages)
 		stored, err := s.stored(timeline)
 		must(s.tb, err)
 		y.stored[timeline] = stored
