@@ -23,7 +23,7 @@ $(GRPC_SERVICES):
 # The test writes the file hosts into the directory in which it runs the program.
 stock_classpath = $(STOCK):$(JAVA_BUILD)/classes:$(GRPC_SERVICES):$$(cat $(JAVA_BUILD)/classpath)
 stock-java: stock-files $(JAVA_BUILD)/classpath $(GRPC_SERVICES)
-	$(QUICK_JVM) javac -proc:none -Xlint:all,-path -Werror -d $(STOCK) -cp "$(stock_classpath)" examples/channels/Append.java
+	$(QUICK_JVM) javac -Xlint:all,-path -Werror -d $(STOCK) -cp "$(stock_classpath)" examples/channels/Append.java
 	$(call stock-script,java,java -Djdk.net.hosts.file=hosts -cp $(stock_classpath) Append)
 
 stock-python: stock-files $(PYTHON_TOOLS)

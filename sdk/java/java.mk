@@ -5,12 +5,6 @@ MAVEN = env $(QUICK_JVM) mvn --batch-mode --no-transfer-progress -Dmaven.repo.lo
 JAVA_INPUTS := $(shell find sdk/java/src) sdk/java/pom.xml sdk/java/checkstyle.xml $(wildcard rpc/tidemarkv1/*.proto) \
 	docs/errors.md docs/reference/format.md
 
-# The package is tested on the oldest Java that it allows. If that in PATH is another, micromamba installs it. Without
-# micromamba, that in PATH has to do.
-JAVA_FROM_CONDA := $(CACHE)/openjdk-17/bin/java
-java_is_newer = $(shell command -v micromamba >/dev/null && ! javac --version | grep -q '^javac 17' && echo yes)
-JAVA_OLDEST ?= $(if $(java_is_newer),$(JAVA_FROM_CONDA),$(shell command -v java))
-
 .PHONY: sdk-java-lint sdk-java-check sdk-java-gate sdk-java-package sdk-java-driver sdk-java-bug
 
 # Maven is slow to start, so one run lints, compiles, tests and installs.
@@ -25,7 +19,7 @@ sdk-java-lint:
 sdk-java-check: $(JAVA_BUILD)/classpath
 
 # released-javac compiles sources of the release into the directory $(1), against the classes of the tree.
-released-javac = $(QUICK_JVM) javac -proc:none -encoding UTF-8 -d $(SDK_RELEASED)/$(1) \
+released-javac = $(QUICK_JVM) javac -d $(SDK_RELEASED)/$(1) \
 	-cp "$(JAVA_BUILD)/classes:$$(cat $(JAVA_BUILD)/classpath)"
 
 # The gate of the protocol covers the generated classes. The driver of the release is a program that must still compile.
@@ -36,14 +30,10 @@ sdk-java-gate: $(JAVA_BUILD)/classpath | $(SDK_RELEASED)/sdk
 	sdk/compare-api $(SDK_RELEASED)/java.api $(SDK_BUILD)/java.api
 	$(call released-javac,java-driver) $(SDK_RELEASED)/sdk/java/src/test/java/tidemark/driver/Driver.java
 
-$(JAVA_FROM_CONDA):
-	micromamba create --yes --quiet --prefix $(@:/bin/java=) --override-channels --channel conda-forge openjdk=17
-
 # Clones share Maven's repository, so another one may have installed its jar since this one did.
 sdk-java-package: $(JAVA_BUILD)/classpath
-	@test -x $(JAVA_OLDEST) || $(MAKE) --no-print-directory $(JAVA_OLDEST)
-	JAVA=$(JAVA_OLDEST) $(QUICK_JVM) sdk/java/check-package $(JAVA_BUILD)/test-classes $(MAVEN) \
-		org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file \
+	$(QUICK_JVM) sdk/java/check-package $(JAVA_BUILD)/test-classes $(MAVEN) \
+		org.apache.maven.plugins:maven-install-plugin:3.2.0:install-file \
 		-Dfile=$$(ls $(JAVA_BUILD)/tidemark-client-*.jar) -DpomFile=$(CURDIR)/sdk/java/pom.xml
 
 # java_driver writes the script $(1), with the classes $(2) in front of all others.
@@ -61,6 +51,6 @@ sdk-java-bug: $(JAVA_BUILD)/classpath
 	rm -rf $(SDK_BUILD)/java-bug
 	cp -R sdk/java/src/main/java/tidemark/client $(SDK_BUILD)/java-bug
 	patch -d $(SDK_BUILD)/java-bug < sdk/java/new-id.patch
-	javac -proc:none -encoding UTF-8 -d $(SDK_BUILD)/java-bug/classes \
+	javac -d $(SDK_BUILD)/java-bug/classes \
 		-cp "$(JAVA_BUILD)/classes:$$(cat $(JAVA_BUILD)/classpath)" $(SDK_BUILD)/java-bug/*.java
 	$(call java_driver,$(SDK_BUILD)/bugs/java,$(SDK_BUILD)/java-bug/classes:)

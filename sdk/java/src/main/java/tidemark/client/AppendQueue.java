@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import tidemark.api.AppendRequest;
 import tidemark.api.FramedAppend;
@@ -23,6 +24,7 @@ import tidemark.api.FramedAppend;
  * state, and that of the {@link AppendStream} that sends it.
  */
 final class AppendQueue {
+  static final ThreadFactory DAEMONS = Thread.ofPlatform().name("tidemark-appends").daemon().factory();
   private static final int MAX_BYTES = 32 << 20;
   /** An append counts as at least this much, so that at most 4,096 are in flight. */
   private static final int MIN_COST = MAX_BYTES / 4096;
@@ -58,13 +60,13 @@ final class AppendQueue {
   /** The appends that the current stream has not sent. */
   final Deque<Pending> unsent = new ArrayDeque<>();
   /** The appends that it has sent and the node has not answered, by tag. Their callers may have given up. */
-  final Map<Long, Pending> owed = new LinkedHashMap<>();
+  final SequencedMap<Long, Pending> owed = new LinkedHashMap<>();
   final Backoff backoff = new Backoff();
 
   private final Semaphore room = new Semaphore(MAX_BYTES, true);
-  private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, AppendQueue::daemon);
+  private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, DAEMONS);
   /** Completes futures. Their callbacks may block, which must hold up neither the network nor the timers. */
-  private final ExecutorService callbacks = Executors.newCachedThreadPool(AppendQueue::daemon);
+  private final ExecutorService callbacks = Executors.newCachedThreadPool(DAEMONS);
   private List<Pending> unannounced = new ArrayList<>();
   private int open;
   private boolean closing;
@@ -72,12 +74,6 @@ final class AppendQueue {
 
   AppendQueue() {
     timers.setRemoveOnCancelPolicy(true);
-  }
-
-  static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "tidemark-appends");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Waits for room, and adds the append. It throws if the append is not queued. */
@@ -176,10 +172,7 @@ final class AppendQueue {
 
   /** Puts what a stream has left unanswered in front of the unsent appends. {@code refused}: none was applied. */
   synchronized void takeBack(boolean refused) {
-    List<Pending> unanswered = new ArrayList<>(owed.values());
-    owed.clear();
-    for (int i = unanswered.size() - 1; i >= 0; i--) {
-      Pending pending = unanswered.get(i);
+    for (Pending pending : owed.sequencedValues().reversed()) {
       if (refused) {
         pending.streams--;
       }
@@ -187,6 +180,7 @@ final class AppendQueue {
         unsent.addFirst(pending);
       }
     }
+    owed.clear();
   }
 
   synchronized void failAll(TidemarkException failure) {

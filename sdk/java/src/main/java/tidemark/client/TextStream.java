@@ -22,11 +22,8 @@ public final class TextStream implements AutoCloseable {
   private final TidemarkClient client;
   private final AppendRequest placeholder;
   private final Appended placed;
-  private final ScheduledExecutorService showing = Executors.newSingleThreadScheduledExecutor(work -> {
-    Thread thread = new Thread(work, "tidemark-stream");
-    thread.setDaemon(true);
-    return thread;
-  });
+  private final ScheduledExecutorService showing =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("tidemark-stream").daemon().factory());
   private volatile String text = "";
   /** The bytes that were signalled. Only the thread of showing uses it. */
   private int sent;

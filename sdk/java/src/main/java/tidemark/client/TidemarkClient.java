@@ -482,7 +482,8 @@ public final class TidemarkClient implements AutoCloseable {
       Nodes searchServers = searchEndpoints == null ? null : connect(searchEndpoints);
       var scope = new Scope(timeout, ByteString.EMPTY, null);
       var client = new TidemarkClient(connect(endpoints), searchServers, new Positions(), new AppendQueue(), scope);
-      AppendQueue.daemon(() -> AppendStream.sendAll(client.appends, client.nodes, client.positions)).start();
+      AppendQueue.DAEMONS.newThread(() -> AppendStream.sendAll(client.appends, client.nodes, client.positions))
+          .start();
       return client;
     }
 

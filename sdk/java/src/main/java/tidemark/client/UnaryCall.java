@@ -76,22 +76,18 @@ final class UnaryCall<Q extends Message, R extends Message> {
   }
 
   private static Effect effectOf(String method, Message request) {
-    if (request instanceof ReadRequest read) {
-      return read.hasAck() ? Effect.IDEMPOTENT : Effect.READ;
-    } else if (request instanceof SyncRequest sync) {
-      return sync.getAcksCount() > 0 ? Effect.IDEMPOTENT : Effect.READ;
-    } else if (request instanceof AckRequest ack) {
-      return ack.getRewind() ? Effect.ONCE : Effect.IDEMPOTENT;
-    } else if (request instanceof SetRecipientsRequest set) {
-      return set.hasExpectedVersion() ? Effect.ONCE : Effect.IDEMPOTENT;
-    } else if (request instanceof SetParticipantsRequest set) {
-      return set.hasExpectedVersion() && !set.hasMessage() ? Effect.ONCE : Effect.IDEMPOTENT;
-    } else if (request instanceof ChangeAccessRequest change) {
-      return change.hasRevokePrincipal() ? Effect.IDEMPOTENT : Effect.ONCE;
-    } else if (READS.contains(method) || request instanceof SetPolicyRequest set && set.getDryRun()) {
-      return Effect.READ;
-    }
-    return IDEMPOTENT_WRITES.contains(method) ? Effect.IDEMPOTENT : Effect.ONCE;
+    return switch (request) {
+      case ReadRequest read -> read.hasAck() ? Effect.IDEMPOTENT : Effect.READ;
+      case SyncRequest sync -> sync.getAcksCount() > 0 ? Effect.IDEMPOTENT : Effect.READ;
+      case AckRequest ack -> ack.getRewind() ? Effect.ONCE : Effect.IDEMPOTENT;
+      case SetRecipientsRequest set -> set.hasExpectedVersion() ? Effect.ONCE : Effect.IDEMPOTENT;
+      case SetParticipantsRequest set ->
+          set.hasExpectedVersion() && !set.hasMessage() ? Effect.ONCE : Effect.IDEMPOTENT;
+      case ChangeAccessRequest change -> change.hasRevokePrincipal() ? Effect.IDEMPOTENT : Effect.ONCE;
+      case SetPolicyRequest set when set.getDryRun() -> Effect.READ;
+      case Message _ when READS.contains(method) -> Effect.READ;
+      default -> IDEMPOTENT_WRITES.contains(method) ? Effect.IDEMPOTENT : Effect.ONCE;
+    };
   }
 
   /** Retries until there is a reply, a retry is useless or unsafe, or the time is over. */

@@ -196,6 +196,6 @@ final class FakeCluster implements AfterEachCallback {
 
   /** Runs a blocking call on a thread of its own. */
   static <T> CompletableFuture<T> async(Supplier<T> call) {
-    return CompletableFuture.supplyAsync(call, task -> AppendQueue.daemon(task).start());
+    return CompletableFuture.supplyAsync(call, task -> AppendQueue.DAEMONS.newThread(task).start());
   }
 }

@@ -93,7 +93,7 @@ class UnaryCallTest {
     TidemarkClient client = cluster.client(Duration.ofMillis(500));
     var future = async(() -> client.get(GetRequest.getDefaultInstance()));
     int silent = cluster.accept().node;
-    Thread other = AppendQueue.daemon(() -> {
+    Thread other = AppendQueue.DAEMONS.newThread(() -> {
       try {
         while (true) {
           Call call = cluster.accept();
