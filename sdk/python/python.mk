@@ -1,11 +1,8 @@
-# The Python SDK. sdk/sdk.mk includes this file, and defines the SDK_ variables. It needs Python 3.11 or later.
+# The Python SDK. sdk/sdk.mk includes this file, and defines the SDK_ variables. It needs Python 3.15 or later.
 
 PYTHON ?= python3
 PYTHON_SDK := $(CURDIR)/sdk/python
 PYTHON_TOOLS := sdk/python/.venv/installed
-# The oldest Python and dependencies that pyproject.toml allows. Without that Python in PATH, micromamba installs it.
-PYTHON_OLDEST := sdk/python/.venv-oldest/installed
-OLDEST_PYTHON_VERSION := $(shell sed -n 's/^requires-python = ">=\(.*\)"/\1/p' sdk/python/pyproject.toml)
 
 .PHONY: test-python fix-python sdk-python-lint sdk-python-check sdk-python-gate sdk-python-package \
 	sdk-python-driver sdk-python-bug
@@ -13,19 +10,15 @@ OLDEST_PYTHON_VERSION := $(shell sed -n 's/^requires-python = ">=\(.*\)"/\1/p' s
 test-python: build sdk-python-check sdk-python-gate ## check the Python SDK, and run its package against a cluster; needs Python
 	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-python-package
 
-fix-python: $(PYTHON_TOOLS) $(PYTHON_OLDEST) ## format the Python SDK, and generate its code from the .proto files
+fix-python: $(PYTHON_TOOLS) ## format the Python SDK, and generate its code from the .proto files
 	cd sdk/python && scripts/generate.sh src && .venv/bin/ruff format --quiet
 
 $(PYTHON_TOOLS): sdk/python/requirements-dev.txt
-	$(PYTHON) -m venv sdk/python/.venv
+	$(PYTHON) -m venv --clear sdk/python/.venv
 	sdk/python/.venv/bin/pip install --quiet --disable-pip-version-check --no-compile -r $<
 	touch $@
 
-$(PYTHON_OLDEST): sdk/python/pyproject.toml sdk/python/requirements-oldest.txt sdk/python/scripts/oldest.sh | $(PYTHON_TOOLS)
-	cd sdk/python && scripts/oldest.sh $(OLDEST_PYTHON_VERSION) $(CACHE)
-	touch $@
-
-sdk-python-lint: $(PYTHON_TOOLS) $(PYTHON_OLDEST)
+sdk-python-lint: $(PYTHON_TOOLS)
 	cd sdk/python && rm -rf build/generated && mkdir -p build/generated && scripts/generate.sh build/generated
 	@diff -r -q -x __init__.py -x __pycache__ sdk/python/build/generated/tidemark/v1 sdk/python/src/tidemark/v1 || \
 		{ echo "the generated Python code is stale; run make fix-python"; exit 1; }
@@ -33,7 +26,6 @@ sdk-python-lint: $(PYTHON_TOOLS) $(PYTHON_OLDEST)
 
 sdk-python-check: sdk-python-lint
 	cd sdk/python && .venv/bin/pytest -q
-	cd sdk/python && .venv-oldest/bin/python -m pytest -q
 
 sdk-python-gate: $(PYTHON_TOOLS) | $(SDK_RELEASED)/sdk
 	cd sdk/python && PYTHONPATH=$(SDK_RELEASED)/sdk/python/src .venv/bin/python scripts/list_api.py >$(SDK_RELEASED)/python.api

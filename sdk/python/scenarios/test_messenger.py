@@ -33,7 +33,7 @@ class Backend:
     def token(self, name: str, device: str = "phone", lifetime: int = 900) -> str:
         now = int(time.time())
         claims = {"iss": "chat", "aud": "tidemark", "sub": name, "sid": device, "iat": now, "exp": now + lifetime}
-        return jwt.encode(claims, self.key, "EdDSA")
+        return jwt.encode(claims, jwt.Key.load(self.key, "EdDSA"), "EdDSA")
 
     def group(self, timeline: str, moderator: str, *members: str) -> pb.SetParticipantsResponse:
         joins = [pb.Join(user=f"user:{moderator}", role=pb.PARTICIPANT_ROLE_MODERATOR, first_seq_id=1)]

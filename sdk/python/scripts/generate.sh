@@ -8,7 +8,5 @@ mkdir -p "$sources/tidemark/v1"
 for file in ../../rpc/tidemarkv1/*.proto; do
 	sed '/^import /s|"rpc/tidemarkv1/|"tidemark/v1/|' "$file" >"$sources/tidemark/v1/${file##*/}"
 done
-# Generated code needs a runtime that is at least as new as its generator. Type stubs do not, and newer ones say more.
-.venv-oldest/bin/python -m grpc_tools.protoc -I"$sources" --python_out="$1" --grpc_python_out="$1" \
+.venv/bin/python -m grpc_tools.protoc -I"$sources" --python_out="$1" --pyi_out="$1" --grpc_python_out="$1" \
 	"$sources"/tidemark/v1/*.proto
-.venv/bin/python -m grpc_tools.protoc -I"$sources" --pyi_out="$1" "$sources"/tidemark/v1/*.proto

@@ -1,7 +1,7 @@
 """Prints the public API of the package tidemark on PYTHONPATH, one fact on each line, for sdk/compare-api."""
 
 import inspect
-import types
+import re
 import typing
 from collections.abc import Callable, Iterator
 
@@ -10,13 +10,13 @@ import tidemark
 
 def alternatives(hint: object) -> list[str]:
     """Splits a union, so that a parameter may accept more than it did."""
-    if typing.get_origin(hint) in (typing.Union, types.UnionType):
+    if isinstance(hint, typing.Union):
         return [text for each in typing.get_args(hint) for text in alternatives(each)]
     return [inspect.formatannotation(hint)]
 
 
 def function_lines(name: str, function: Callable[..., object]) -> Iterator[str]:
-    signature = inspect.signature(function)
+    signature = inspect.signature(function, eval_str=True)
     waits = "async " if inspect.iscoroutinefunction(function) else ""
     yield f"{waits}{name} returns {inspect.formatannotation(signature.return_annotation)}"
     required = []
@@ -61,4 +61,5 @@ def lines() -> Iterator[str]:
             yield from (f"{name} may be {text}" for text in alternatives(value))
 
 
-print("\n".join(lines()))
+# One type has several spellings: a TypeVar prints with a tilde, and None is the default of a generator's second type.
+print(re.sub(r"(AsyncGenerator\[.*), None]", r"\1]", "\n".join(lines()).replace("~", "")))

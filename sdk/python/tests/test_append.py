@@ -212,7 +212,6 @@ def test_both_forms_have_every_option():
     append = encode("conv/1", bytearray(b"x"), fan_out=True, inboxes=["inbox/bob"], **texts, **marks)
     assert [pair.key for pair in append.attributes] == [b"a", b"z", "é".encode()]
     fan_out = pb.FanOut(recipients=True, inboxes=["inbox/bob"])
-    marks["client_time"] = {"seconds": 1_709_633_730, "nanos": 123_456_000}  # older protobuf takes no datetime
     assert to_request(append) == pb.AppendRequest(timeline="conv/1", payload=b"x", fan_out=fan_out, **texts, **marks)
 
 

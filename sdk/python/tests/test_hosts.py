@@ -109,6 +109,21 @@ def test_a_child_works_after_the_parent_has_closed_its_client(host: Host, first:
     assert host.stored == ["parent", "child", "parent again", "second child"]
 
 
+def test_a_fork_waits_for_the_threads_of_a_closed_async_client(host: Host) -> None:
+    program = """
+        import asyncio
+
+        async def use():
+            async with new(tidemark.AsyncClient) as client:
+                await client.append("conv/1", "parent")
+
+        asyncio.run(use())
+        in_child(lambda: append("child"))
+    """
+    assert host.run(program) == ""  # Python warns of a fork beside other threads
+    assert host.stored == ["parent", "child"]
+
+
 def test_a_child_of_a_parent_with_an_open_client_fails_at_once_and_leaves_the_parent_alone(host: Host) -> None:
     program = """
         import asyncio
@@ -131,6 +146,7 @@ def test_a_child_of_a_parent_with_an_open_client_fails_at_once_and_leaves_the_pa
     """
     # Otherwise the core of gRPC restarts its threads in the child, which crashes now and then.
     host.env["GRPC_ENABLE_FORK_SUPPORT"] = "0"
+    host.env["PYTHONWARNINGS"] = "ignore:This process:DeprecationWarning"  # Python warns of this fork too
     warning, *failures = host.run(program).splitlines()
     assert "forks while a client is open" in warning
     assert ["close each client that was used before the fork" in line for line in failures] == [True] * 3

@@ -66,7 +66,7 @@ def to_bytes(payload: bytes | str) -> bytes:
 def _utf8(field: str, text: str) -> bytes:
     try:
         return str.encode(text)
-    except (TypeError, UnicodeError):
+    except TypeError, UnicodeError:
         raise wrong_type(field, "must be a str of valid Unicode") from None
 
 

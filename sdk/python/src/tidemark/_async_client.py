@@ -218,7 +218,7 @@ class AsyncClient(Dialogs):
         """
         tail = _follow.Tail(self._nodes, self._session, {timeline: after}, reader)
 
-        async def messages() -> AsyncGenerator[Sequence[pb.Message], None]:
+        async def messages() -> AsyncGenerator[Sequence[pb.Message]]:
             async with contextlib.aclosing(tail.events()) as batches:
                 async for events in batches:
                     for event in events:

@@ -4,15 +4,13 @@ import asyncio
 import contextlib
 from collections.abc import Callable, Coroutine
 from concurrent.futures import CancelledError, Future
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from . import _forks, _hosts, _worker, errors
 from ._async_client import AsyncClient
 
-T = TypeVar("T")
 
-
-class Job(Generic[T]):
+class Job[T]:
     """A coroutine on the loop."""
 
     def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
@@ -82,14 +80,14 @@ class Bridge:
                 self._worker.loop.call_soon_threadsafe(function)
             return not self._closed
 
-    def start(self, work: Callable[[], Coroutine[Any, Any, T]]) -> Job[T]:
+    def start[T](self, work: Callable[[], Coroutine[Any, Any, T]]) -> Job[T]:
         self.refuse_to_block()
         job: Job[T] = Job(self.loop())
         if not self.post(lambda: job.begin(work)):
             job.outcome.set_exception(errors.ClosedError("the client is closed"))
         return job
 
-    def run(self, work: Callable[[], Coroutine[Any, Any, T]]) -> T:
+    def run[T](self, work: Callable[[], Coroutine[Any, Any, T]]) -> T:
         job = self.start(work)
         try:
             return job.future.result()

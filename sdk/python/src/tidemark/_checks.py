@@ -6,15 +6,13 @@ import numbers
 import types
 import typing
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 from google.protobuf.unknown_fields import UnknownFieldSet
 
 from . import errors
 from ._failure import invalid
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 Test = Callable[[Any], bool]
 
@@ -105,7 +103,7 @@ class _Signature:
                 raise wrong_type(name, f"must be {wanted}, not this {type(value).__name__}")
 
 
-def checked(function: F) -> F:
+def checked[F: Callable[..., Any]](function: F) -> F:
     """Makes the function raise WrongTypeError for an argument that its annotations do not allow."""
     signature = _Signature(function)
 

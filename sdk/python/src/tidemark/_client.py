@@ -6,7 +6,7 @@ import weakref
 from collections import deque
 from collections.abc import Callable, Coroutine, Iterable, Sequence
 from concurrent.futures import Future
-from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, Unpack
+from typing import Any, Concatenate, Self, Unpack
 
 from . import errors
 from ._append import Appended, AppendOptions, encode
@@ -18,14 +18,11 @@ from ._session import Consistency
 from ._stream import AsyncStream
 from ._submit import Submissions
 
-P = ParamSpec("P")
-T = TypeVar("T")
 
-
-class Stream(Generic[T]):
+class Stream[T]:
     """An iterator that fetches its items as they are needed. One thread iterates; any thread may close it."""
 
-    def __init__(self, stream: AsyncStream[T], client: "Client | None" = None) -> None:
+    def __init__(self, stream: AsyncStream[T], client: Client | None = None) -> None:
         # A client that nothing refers to is closed.
         self._client = client
         self._bridge = Bridge(None) if client is None else client._bridge
@@ -71,21 +68,21 @@ class Stream(Generic[T]):
             self._fetch.cancel()
 
 
-def _blocking(
+def _blocking[**P, T](
     method: Callable[Concatenate[AsyncClient, P], Coroutine[Any, Any, T]],
-) -> Callable[Concatenate["Client", P], T]:
+) -> Callable[Concatenate[Client, P], T]:
     @functools.wraps(method)
-    def wrapper(self: "Client", /, *args: P.args, **kwargs: P.kwargs) -> T:
+    def wrapper(self: Client, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return self._bridge.run(lambda: method(self._client, *args, **kwargs))
 
     return wrapper
 
 
-def _iterating(
+def _iterating[**P, T](
     method: Callable[Concatenate[AsyncClient, P], AsyncStream[T]],
-) -> Callable[Concatenate["Client", P], Stream[T]]:
+) -> Callable[Concatenate[Client, P], Stream[T]]:
     @functools.wraps(method)
-    def wrapper(self: "Client", /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]:
+    def wrapper(self: Client, /, *args: P.args, **kwargs: P.kwargs) -> Stream[T]:
         return Stream(method(self._client, *args, **kwargs), self)
 
     return wrapper

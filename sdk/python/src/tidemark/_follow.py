@@ -5,7 +5,7 @@ import contextlib
 import time
 from collections.abc import AsyncGenerator, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 import grpc
 
@@ -14,8 +14,6 @@ from ._failure import Failure, StreamStatus, Verdict, from_item, invalid, silenc
 from ._nodes import Backoff, Metadata, Node, Nodes, cancelled_by_caller
 from ._session import Session
 from .v1 import timeline_pb2 as pb
-
-T = TypeVar("T")
 
 _HEARTBEAT = 2.0
 _SUBSCRIPTIONS_A_REQUEST = 1024
@@ -38,7 +36,7 @@ class TailEvent:
     error: errors.TidemarkError | None = None
 
 
-async def _responses(nodes: Nodes, node: Node, call: Any) -> AsyncGenerator[Any, None]:
+async def _responses(nodes: Nodes, node: Node, call: Any) -> AsyncGenerator[Any]:
     """Yields the responses of one stream, until it fails or the node turns out to be silent or cut off."""
     loop = asyncio.get_running_loop()
     status = StreamStatus(call)
@@ -56,9 +54,9 @@ async def _responses(nodes: Nodes, node: Node, call: Any) -> AsyncGenerator[Any,
         await nodes.check_fresh(node, response.staleness_millis)
 
 
-async def _resume(
+async def _resume[T](
     nodes: Nodes, start: Callable[[Node, Metadata], Any], take: Callable[[Node, Any], Iterator[list[T]]]
-) -> AsyncGenerator[list[T], None]:
+) -> AsyncGenerator[list[T]]:
     """Reads one stream after another. `start` opens one at the place to which `take` has moved."""
     backoff = Backoff()
     while True:
@@ -68,7 +66,6 @@ async def _resume(
         try:
             with nodes.using(node):
                 call = start(node, await nodes.prepare(node, _HEARTBEAT + nodes.stream_patience))
-                node.streams.add(call)
                 async with contextlib.aclosing(_responses(nodes, node, call)) as responses:
                     async for response in responses:
                         for items in take(node, response):
@@ -92,7 +89,7 @@ async def _resume(
         await asyncio.sleep(backoff.next(failure))
 
 
-def changes(nodes: Nodes, request: pb.ChangesRequest) -> AsyncGenerator[list[pb.ChangesResponse], None]:
+def changes(nodes: Nodes, request: pb.ChangesRequest) -> AsyncGenerator[list[pb.ChangesResponse]]:
     def take(_: Node, response: pb.ChangesResponse) -> Iterator[list[pb.ChangesResponse]]:
         moved = response.position != request.position
         request.position = response.position
@@ -170,7 +167,7 @@ class Tail:
         self._session = session
         self._subscriptions = {tag: _Subscription(*start, reader) for tag, start in enumerate(timelines.items(), 1)}
 
-    async def events(self) -> AsyncGenerator[list[TailEvent], None]:
+    async def events(self) -> AsyncGenerator[list[TailEvent]]:
         async with contextlib.aclosing(_resume(self._nodes, self._start, self._take)) as batches:
             async for batch in batches:
                 yield batch

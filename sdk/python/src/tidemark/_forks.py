@@ -12,7 +12,9 @@ from ._hosts import grpc_is_polling, pause
 _owner = 0
 # The ids of the workers that run.
 _users: set[int] = set()
-# For this long after a worker has ended, its thread may still be freeing the objects of gRPC.
+# The threads that the process had before it started gRPC.
+_threads_before = 0
+# For this long after a worker has ended or a client was closed, threads may still be freeing the objects of gRPC.
 _SETTLING = 2.0
 _settled_at = 0.0
 _warned = False
@@ -33,8 +35,10 @@ def check() -> None:
 
 def claim() -> None:
     """Notes that this process starts to use gRPC."""
-    global _owner
+    global _owner, _threads_before
     check()
+    if _owner == 0:
+        _threads_before = _count_threads()
     _owner = os.getpid()
 
 
@@ -45,9 +49,22 @@ def acquire(user: object) -> None:
 
 
 def release(user: object) -> None:
+    note_close()
+    _users.discard(id(user))
+
+
+def note_close() -> None:
+    """Lets a fork that follows at once wait for gRPC to stop."""
     global _settled_at
     _settled_at = time.monotonic() + _SETTLING
-    _users.discard(id(user))
+
+
+def _count_threads() -> int:
+    """Counts also the threads that Python does not know, or returns 0 on a system that does not list them."""
+    try:
+        return len(os.listdir("/proc/self/task"))
+    except OSError:
+        return 0
 
 
 def _free_garbage() -> None:
@@ -72,6 +89,9 @@ def _before_fork() -> None:
     if _owner != os.getpid():
         return
     if _has_stopped():
+        # The core of gRPC shuts down in threads of its own. A child would inherit the locks that they hold.
+        while _count_threads() > _threads_before and time.monotonic() < _settled_at:
+            pause(0.02)
         _owner = 0
     elif not _warned:
         # gRPC may crash the child before that can raise anything.

@@ -14,22 +14,19 @@ import selectors
 import sys
 import threading
 from collections.abc import Awaitable, Callable, Iterator
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 import grpc
-
-T = TypeVar("T")
-T_contra = TypeVar("T_contra", contravariant=True)
 
 # Runs a function that may block, and does not hold up the event loop.
 Offload = Callable[[Callable[[], Any]], Awaitable[Any]]
 
 
-class Outcome(Protocol[T_contra]):
+class Outcome[T](Protocol):
     """The side of a future that the event loop completes."""
 
     def done(self) -> bool: ...
-    def set_result(self, result: T_contra, /) -> None: ...
+    def set_result(self, result: T, /) -> None: ...
     def set_exception(self, exception: BaseException, /) -> None: ...
 
 
@@ -61,14 +58,14 @@ def pause(seconds: float) -> None:
 thread_id: Callable[[], int] = _native("get_ident")
 
 
-def outcome_of(future: concurrent.futures.Future[T]) -> Outcome[T]:
+def outcome_of[T](future: concurrent.futures.Future[T]) -> Outcome[T]:
     """Returns the object by which another thread completes the future."""
     future.set_running_or_notify_cancel()
     gevent = _gevent()
     return _Relay(gevent, future) if gevent else future
 
 
-class _Relay(Generic[T]):
+class _Relay[T]:
     """Completes a future in a greenlet of the thread that has made it."""
 
     def __init__(self, gevent: Any, future: concurrent.futures.Future[T]) -> None:

@@ -38,7 +38,7 @@ class Line:
     refusal: Failure
     members: int = 0
     # Sorted by ticket. An urgent call is here also while it pauses, so that nobody passes it.
-    waiting: list["Place"] = field(default_factory=list)
+    waiting: list[Place] = field(default_factory=list)
     # The sum of the members' shares.
     sent: int = 0
     refused: float = 0

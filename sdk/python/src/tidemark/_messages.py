@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping, Sequence
 from datetime import datetime
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ._append import nanoseconds_of
 from ._checks import positive, unsigned
@@ -11,8 +11,6 @@ from ._options import MessageListOptions, PageOptions
 from ._session import at_least
 from ._stream import AsyncStream
 from .v1 import timeline_pb2 as pb
-
-T = TypeVar("T")
 
 # A SeqId, a message id or a server time.
 Bound = int | str | datetime | None
@@ -97,7 +95,7 @@ def with_next(page: pb.ReadResponse, reverse: bool) -> pb.ReadResponse:
     return page
 
 
-def walk(
+def walk[T](
     request: pb.ReadRequest,
     limit: int | None,
     page_size: int,
@@ -110,7 +108,7 @@ def walk(
         raise invalid("limit", "must not be negative")
     reverse = request.direction == pb.DIRECTION_BACKWARD
 
-    async def pages(left: int | None) -> AsyncGenerator[Sequence[T], None]:
+    async def pages(left: int | None) -> AsyncGenerator[Sequence[T]]:
         while left != 0:
             request.limit = min(page_size, left or page_size)
             page = with_next(await fetch(), reverse)

@@ -8,7 +8,6 @@ import os
 import random
 import re
 import time
-import weakref
 from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -128,8 +127,6 @@ class Node:
         self.address = address
         self.channel: Any = channel
         self._unary: dict[str, Any] = {}
-        # Older versions of gRPC leave a stream that is being read running when its channel is closed.
-        self.streams: weakref.WeakSet[Any] = weakref.WeakSet()
         self.stub: Any = TimelineServiceStub(channel)  # type: ignore[no-untyped-call]
         self.failed_at = float("-inf")
         # The calls and streams on the connection.
@@ -151,10 +148,9 @@ class Node:
         channel = self.channel
         self.channel = self.stub = _CLOSED
         self._unary.clear()
-        for stream in list(self.streams):
-            stream.cancel()
         if channel is not _CLOSED:
             await channel.close(None)
+            _forks.note_close()
 
     def is_ready(self) -> bool:
         return self.channel is not _CLOSED and self.channel.get_state() is grpc.ChannelConnectivity.READY

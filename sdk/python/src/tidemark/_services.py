@@ -3,7 +3,7 @@
 import asyncio
 import time
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
-from typing import Any, Literal, TypeVar, Unpack, cast
+from typing import Any, Literal, Unpack, cast
 
 from google.protobuf.message import Message
 
@@ -16,8 +16,6 @@ from ._options import CallOptions, ReadOptions
 from ._session import Consistency, Session, at_least
 from ._trim import trim
 from ._unary import Call
-
-R = TypeVar("R", bound=Message)
 
 
 class Services:
@@ -48,7 +46,7 @@ class Services:
         return self._timeout if timeout is None else positive("timeout", timeout)
 
     @checked
-    async def call(self, request: Message, reply_type: type[R], **options: Unpack[ReadOptions]) -> R:
+    async def call[R: Message](self, request: Message, reply_type: type[R], **options: Unpack[ReadOptions]) -> R:
         """Calls any unary method of any service, with the retries that are safe for it.
 
         For example: `call(pb.GetTimelineRequest(timeline="conv/7"), pb.GetTimelineResponse)`.
@@ -75,7 +73,7 @@ class Services:
         call = Call(nodes, self._session, request, options.get("if_history_of"), caller)
         return await call.run(self._time(options.get("timeout")), self._stall_timeout)
 
-    async def _pages(self, request: Any, field: str, options: ReadOptions) -> AsyncGenerator[Sequence[Any], None]:
+    async def _pages(self, request: Any, field: str, options: ReadOptions) -> AsyncGenerator[Sequence[Any]]:
         while True:
             reply = await self._call(request, options)
             yield getattr(reply, field)

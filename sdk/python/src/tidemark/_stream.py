@@ -4,18 +4,16 @@ import asyncio
 import contextlib
 from collections import deque
 from collections.abc import AsyncGenerator, Sequence
-from typing import Generic, Self, TypeVar
-
-T = TypeVar("T")
+from typing import Self
 
 
-class AsyncStream(Generic[T]):
+class AsyncStream[T]:
     """An asynchronous iterator that fetches its items as they are needed.
 
     A wait that is cancelled, as by `asyncio.timeout`, loses nothing: the iteration can go on.
     """
 
-    def __init__(self, batches: AsyncGenerator[Sequence[T], None]) -> None:
+    def __init__(self, batches: AsyncGenerator[Sequence[T]]) -> None:
         self._batches = batches
         self._items: deque[T] = deque()
         self._fetch: asyncio.Task[Sequence[T] | None] | None = None
@@ -64,5 +62,5 @@ class AsyncStream(Generic[T]):
                 self._fetch.get_loop().call_soon_threadsafe(self._fetch.cancel)
 
 
-async def _next(batches: AsyncGenerator[Sequence[T], None]) -> Sequence[T] | None:
+async def _next[T](batches: AsyncGenerator[Sequence[T]]) -> Sequence[T] | None:
     return await anext(batches, None)

@@ -77,8 +77,8 @@ def _advance(left: dict[str, pb.SyncPosition], news: pb.SyncTimeline) -> bool:
 async def sync_all(
     request: pb.SyncRequest,
     fetch: Callable[[], Awaitable[pb.SyncResponse]],
-    cursors: AsyncGenerator[Sequence[pb.Cursor], None],
-) -> AsyncGenerator[Sequence[pb.SyncTimeline], None]:
+    cursors: AsyncGenerator[Sequence[pb.Cursor]],
+) -> AsyncGenerator[Sequence[pb.SyncTimeline]]:
     """Yields the news of each reply. `fetch` sends the request, whose positions this function moves."""
     positions = list(pb.SyncRequest(have=request.have).have)
     if not positions:

@@ -49,7 +49,7 @@ def _key(secret: str) -> bytes:
     text = secret.removeprefix("whsec_").rstrip("=")
     try:
         key = base64.b64decode(text + "=" * (-len(text) % 4), validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         key = b""
     if not 24 <= len(key) <= 64:
         raise invalid("secrets", "must each be whsec_ and 24 to 64 bytes in base64")

@@ -18,7 +18,7 @@ _LINGER = 2.0
 
 # Guards _current, and the users of each worker.
 _lock = _hosts.native_lock()
-_current: "Worker | None" = None
+_current: Worker | None = None
 
 
 class Worker:
