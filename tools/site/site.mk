@@ -1,4 +1,4 @@
-# The manual as a site. The Makefile includes this file, and defines CACHE. It needs Python 3.11 or later.
+# The manual as a site. The Makefile includes this file, and defines CACHE. It needs Python 3.15 or later.
 
 PYTHON ?= python3
 # The name follows from the pinned versions, so all clones with these versions share one installation.
