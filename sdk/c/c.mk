@@ -5,8 +5,8 @@ SHARED_LIBRARY := libtidemark.dylib
 LIBRARY_LDFLAGS := -s -w
 else
 SHARED_LIBRARY := libtidemark.so
-# Unpacked relocations are a tenth of the file.
-LIBRARY_LDFLAGS := -s -w -extldflags=-Wl,-z,pack-relative-relocs
+# Unpacked relocations are a tenth of the file. Functions are aligned as on arm64, which needs less padding.
+LIBRARY_LDFLAGS := -s -w -funcalign=16 -extldflags=-Wl,-z,pack-relative-relocs
 endif
 MAX_LIBRARY_BYTES := 8000000
 
@@ -24,10 +24,14 @@ c-library: ## build the device layer as a C library for this machine, into build
 	rm -f $(SDK_BUILD)/c/libtidemark.h
 	cp sdk/c/tidemark.h $(SDK_BUILD)/c
 
-test-c: c-library ## check the size of the C library, and call it from C
+# Apps include the header with their own compilers and standards.
+HEADER_CHECK := -pedantic -Wall -Wextra -Werror -fsyntax-only sdk/c/tidemark.h
+test-c: c-library ## check the size and the header of the C library, and call it from C; needs compilers for C23 and C++
 	@bytes=$$(wc -c <$(SDK_BUILD)/c/$(SHARED_LIBRARY)); \
 		echo "$(SHARED_LIBRARY) has $$bytes bytes, and may have $(MAX_LIBRARY_BYTES)"; test $$bytes -le $(MAX_LIBRARY_BYTES)
+	$(CC) -x c -std=c99 $(HEADER_CHECK)
+	$(CXX) -x c++ -std=c++11 $(HEADER_CHECK)
 	rm -rf $(SDK_BUILD)/c-test
 	cp -R $(SDK_BUILD)/c $(SDK_BUILD)/c-test
-	cd $(SDK_BUILD)/c-test && $(CC) -std=c99 -Wall -Wextra -Werror -I. $(CURDIR)/sdk/c/test/test.c -L. -ltidemark && \
+	cd $(SDK_BUILD)/c-test && $(CC) -std=c23 -Wall -Wextra -Werror -I. $(CURDIR)/sdk/c/test/test.c -L. -ltidemark && \
 		LD_LIBRARY_PATH=. ./a.out

@@ -17,9 +17,10 @@ static void expect(int line, char *text, const char *wanted) {
 
 #define EXPECT(text, wanted) expect(__LINE__, text, wanted)
 
-enum { PATIENCE_MILLIS = 60000, TOO_LARGE = 7 << 20 };
+constexpr int32_t PATIENCE_MILLIS = 60'000;
+constexpr size_t TOO_LARGE = 7 << 20;
 
-static int64_t open_client(void) {
+static int64_t open_client() {
     int64_t client = tidemark_create();
     const char *open = "{\"id\":1,\"call\":\"open\",\"args\":{\"options\":{\"path\":\"ann.db\",\"user\":\"ann\","
                        "\"device\":\"phone\",\"gateways\":[\"https://chat.example.com\"],\"offline\":true}}}";
@@ -39,7 +40,7 @@ static void refuses_bad_requests(int64_t client) {
     EXPECT(tidemark_receive(client, 0), NULL);
 }
 
-int main(void) {
+int main() {
     int64_t first = open_client();
     refuses_bad_requests(first);
     EXPECT(tidemark_send(first, "{\"id\":2,\"call\":\"send\",\"args\":{\"timeline\":\"conv/a\","
