@@ -1,6 +1,6 @@
-# The SDKs for Java, Python and Node, and the scenarios that they share with the Go SDK. These targets need a JDK 17
-# with Maven, Python and Node. They install all else that they need. Maven keeps its downloads in CACHE, and pip and
-# npm in their own caches.
+# The SDKs for Java, Python and Node, and the scenarios that they share with the Go SDK. These targets need JDK 25,
+# Maven 3.10, Python 3.15 and Node.js 26. They install all else that they need. Maven keeps its downloads in CACHE, and
+# pip and npm in their own caches.
 
 SDK_BUILD := $(CURDIR)/build/sdk
 
