@@ -3,7 +3,7 @@
 KOTLIN_BUILD := $(SDK_BUILD)/kotlin
 JNI_LIBRARY := $(SDK_BUILD)/jni/$(SHARED_LIBRARY)
 JDK = $(shell java -XshowSettings:properties -version 2>&1 | sed -n 's/ *java.home = //p')
-R8_VERSION := 8.5.35
+R8_VERSION := 9.6.3
 R8 := $(CACHE)/m2/com/android/tools/r8/$(R8_VERSION)/r8-$(R8_VERSION).jar
 GET_R8 = $(MAVEN) --quiet -f sdk/kotlin/pom.xml dependency:get -Dartifact=com.android.tools:r8:$(R8_VERSION)
 
@@ -17,7 +17,7 @@ $(R8):
 
 test-kotlin: build jni-library $(R8) ## lint the Kotlin package, test it against a gateway, install it, and run D8 on it; needs Maven too
 	$(SDK_BINARY) $(MAVEN) -f sdk/kotlin/pom.xml -Dtidemark.target=$(KOTLIN_BUILD) \
-		-Dmdep.outputFile=$(KOTLIN_BUILD)/classpath -DincludeScope=runtime ktlint:check install dependency:build-classpath
+		-Dmdep.outputFile=$(KOTLIN_BUILD)/classpath -DincludeScope=compile ktlint:check install dependency:build-classpath
 	$(QUICK_JVM) java -cp $(R8) com.android.tools.r8.D8 --release --min-api 26 --map-diagnostics warning error \
 		--lib $(JDK) --classpath $$(sed 's/:/ --classpath /g' $(KOTLIN_BUILD)/classpath) \
 		--output $(KOTLIN_BUILD) $(KOTLIN_BUILD)/tidemark-device-*.jar

@@ -7,11 +7,21 @@
   <artifactId>terminal</artifactId>
   <version>1</version>
 
+  <properties>
+    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>tidemark</groupId>
       <artifactId>tidemark-device</artifactId>
       <version>0.7.0</version>
+    </dependency>
+    <!-- Unlike Gradle, Maven does not choose the OkHttp for a platform. -->
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-jvm</artifactId>
+      <version>5.5.1</version>
     </dependency>
   </dependencies>
 
@@ -21,15 +31,15 @@
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
-        <version>2.0.21</version>
+        <version>2.4.21</version>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

@@ -25,9 +25,10 @@ function start(t, [program, ...args], options) {
 
 /** Runs the example, and adds each state of its screen to `screens`. */
 function startPhone(t, screens) {
-  const java = ["java", "-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", "-Djava.library.path=.", "-cp", "app.jar"];
+  const java = ["java", "--enable-native-access=ALL-UNNAMED", "-Dstdout.encoding=UTF-8", "-Djava.library.path=."];
+  const app = ["-cp", "app.jar", "MainKt", cluster.url, "kim", "Tides", "kim.db"];
   const options = { cwd: process.env.TEST_KOTLIN_APP, stdio: ["pipe", "pipe", "inherit"] };
-  const { child, kill } = start(t, [...java, "MainKt", cluster.url, "kim", "Tides", "kim.db"], options);
+  const { child, kill } = start(t, [...java, ...app], options);
   const outcomes = [];
   let screen;
   createInterface(child.stdout).on("line", (line) => {

@@ -23,7 +23,7 @@ class Backend(private val url: String, name: String, device: String) {
         val request = Request.Builder().url("$url/api/$path").header("Authorization", "Bearer $session")
         if (body != null) request.post(body.toRequestBody())
         return http.newCall(request.build()).execute().use { response ->
-            response.body?.string().orEmpty().also { check(response.isSuccessful) { "$path: $it" } }
+            response.body.string().also { check(response.isSuccessful) { "$path: $it" } }
         }
     }
 }

@@ -104,16 +104,24 @@ internal class Client(http: OkHttpClient, private val token: (suspend () -> Stri
     private fun take(message: Received) {
         when (message.type) {
             "update" -> update(message)
+
             "result" -> pending.remove(message.id)?.apply { trySend(message.value) }?.close()
+
             "error" -> pending.remove(message.id)?.close(message.error?.let(::DeviceException))
+
             "socketOpen" -> sockets.open(message.socket, message.url, message.protocols)
+
             "socketSend" -> sockets.send(message.socket, message.data)
+
             "socketClose" -> sockets.close(message.socket)
+
             "token" -> answer(message.question) { token?.invoke() }
+
             "entry" -> answer(message.question) {
                 consumers.getValue(message.prefix)(message.value.decode())
                 null
             }
+
             "closed" -> {
                 answers.cancel()
                 closed.complete(Unit)

@@ -33,7 +33,7 @@ class Chat(dir: File) : AutoCloseable {
         val request = Request.Builder().url("$url/api/$path").header("Authorization", "Bearer $token")
         if (body != null) request.post(body.toRequestBody())
         return http.newCall(request.build()).execute().use {
-            val text = it.body?.string().orEmpty()
+            val text = it.body.string()
             check(it.isSuccessful) { "$path: $text" }
             json.parseToJsonElement(text)
         }
