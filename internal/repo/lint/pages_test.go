@@ -69,6 +69,7 @@ var (
 		`( (s|seconds|ms|µs|bytes|KB|MiB|GiB|messages/s|a second|times))?$`)
 	// foreign matches the flags of other programs, and texts that go into hashes.
 	foreign = regexp.MustCompile(`flock --.*?/|(helm|kubectl|npm|npx|protoc|psql|mysql|clang|xcrun) .*|--set |` +
+		`--enable-native-access|` +
 		`tidemark [a-z]+ 1\\n`)
 )
 
