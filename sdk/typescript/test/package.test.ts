@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -68,7 +68,6 @@ test("the tarball and the examples work", async (t) => {
     const readme = readFileSync(join(root, "README.md"), "utf8");
     const [, program, output] = /```js\n(.*?)```\s+It prints `(.*?)`/s.exec(readme)!;
     writeFileSync(join(app, "smallest.js"), program!.replace("http://127.0.0.1:7405", cluster.gateway));
-    symlinkSync(join(root, "node_modules/ws"), join(app, "node_modules/ws"));
     assert.equal(await run(process.execPath, ["smallest.js"], app), output + "\n");
   });
   await t.test("the example of encryption", async () => {
