@@ -18,6 +18,9 @@ type memberView struct {
 	raft atomic.Pointer[raft.Raft]
 	// refreshes holds a token when a stranger was refused or the members changed.
 	refreshes chan struct{}
+	// disowned is the index after the end of this node's log when a peer last refused it as a stranger. A leader does
+	// not always tell a member of its removal. The refusal counts until that entry arrives.
+	disowned atomic.Uint64
 
 	mu sync.Mutex
 	// committed is the last configuration that is known to be committed, and index is that of its entry.

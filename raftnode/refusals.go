@@ -31,6 +31,9 @@ func (h *refusalHandler) refused(r peer.Refusal) {
 	if r.Inbound && (r.Reason == peer.ReasonNotMember || r.Reason == peer.ReasonTLS) {
 		h.members.refresh()
 	}
+	if !r.Inbound && r.Reason == peer.ReasonNotMember {
+		h.members.disowned.Store(h.logs.LastIndex() + 1)
+	}
 	// The peer may have been replaced while this node was away.
 	if r.Inbound && r.Reason == peer.ReasonDialerChanged || !r.Inbound && r.Reason == peer.ReasonAcceptorChanged {
 		h.members.refresh()

@@ -41,11 +41,15 @@ func (n *Node) Ready() error {
 	if err := n.formation.notMember(); err != nil {
 		// A leader sends only to members. A new one learns that it is one near the end of the log.
 		if n.Staleness() == reads.Never && time.Since(n.raft.LastContact()) < n.cfg.stallTime() {
-			return cmp.Or(behind, err)
+			err = cmp.Or(behind, err)
 		}
-		return err
+		return cluster.Outsider{Reason: err}
 	}
 	if _, id := n.raft.LeaderWithID(); id == "" {
+		if n.logs.LastIndex() < n.members.disowned.Load() {
+			return cluster.Outsider{Reason: fmt.Errorf("%w; a member refuses this node, which may have been removed",
+				n.addressWatch.noLeader())}
+		}
 		if distant := n.elections.TooDistant(); distant != nil {
 			return fmt.Errorf("%w; %w", n.addressWatch.noLeader(), distant)
 		}

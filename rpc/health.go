@@ -1,12 +1,9 @@
 package rpc
 
 import (
-	"errors"
 	"time"
 
 	"google.golang.org/grpc/health/grpc_health_v1"
-
-	"tidemark"
 )
 
 // healthInterval is how soon health follows a change that no channel tells of, such
@@ -50,8 +47,7 @@ func (s *Server) setHealth(ready error) {
 	if ready != nil || s.service.Draining() {
 		serving = grpc_health_v1.HealthCheckResponse_NOT_SERVING
 	}
-	s.health.lastResort.Store(!s.service.Draining() &&
-		(errors.Is(ready, tidemark.ErrNoLeader) || errors.Is(ready, tidemark.ErrDiskFull)) && s.hasReplica())
+	s.health.lastResort.Store(s.isLastResort(ready))
 	s.departures.observe(serving == grpc_health_v1.HealthCheckResponse_SERVING)
 	s.health.SetServingStatus("", serving)
 	for _, service := range services {

@@ -1,12 +1,15 @@
 package rpc
 
 import (
+	"errors"
 	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/health"
 	"google.golang.org/grpc/health/grpc_health_v1"
 
+	"tidemark"
+	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -29,17 +32,11 @@ type healthServer struct {
 	lastResort atomic.Bool
 }
 
-// hasReplica reports whether this node has the cluster's data to answer a local read from. A node that waits to be
-// added has none, and one that was removed learns of no further redaction.
-func (s *Server) hasReplica() bool {
-	if s.options.Store == nil || s.options.Store.Applied().Index == 0 {
-		return false
-	}
-	if s.options.MemberAddress == nil { // it stands aside for lack of space
-		return true
-	}
-	_, isMember := s.options.MemberAddress(s.options.NodeID)
-	return isMember
+// isLastResort reports whether a node that is not ready can still answer local reads from the cluster's data.
+func (s *Server) isLastResort(ready error) bool {
+	_, outside := errors.AsType[cluster.Outsider](ready)
+	return (errors.Is(ready, tidemark.ErrNoLeader) || errors.Is(ready, tidemark.ErrDiskFull)) && !outside &&
+		!s.service.Draining() && s.options.Store != nil && s.options.Store.Applied().Index > 0
 }
 
 // Watch implements grpc_health_v1.HealthServer.

@@ -157,21 +157,30 @@ func TestStockChannelAvoidsANodeThatIsNotReady(t *testing.T) {
 // Such a node would tell a local read that a timeline does not exist, or show what was redacted long ago.
 func TestANodeOutsideTheClusterIsNoLastResort(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		c := rpctest.Start(t, 3, rpctest.Options{})
-		removed := c.Followers()[0]
-		must(cluster(c.Leader()).RemoveMember(within(t), &pb.RemoveMemberRequest{NodeId: removed.ID}))(t)
-		for _, node := range []*rpctest.Node{c.Join("new"), removed} {
+		c := rpctest.Start(t, 4, rpctest.Options{})
+		removed, untold := c.Followers()[0], c.Followers()[1]
+		untold.Crash()
+		for _, node := range []*rpctest.Node{untold, removed} {
+			must(cluster(c.Leader()).RemoveMember(within(t), &pb.RemoveMemberRequest{NodeId: node.ID}))(t)
+		}
+		untold.Start()
+		for _, node := range []*rpctest.Node{c.Join("new"), removed, untold} {
 			health := grpc_health_v1.NewHealthClient(node.Conn())
 			request := &grpc_health_v1.HealthCheckRequest{Service: pb.TimelineService_ServiceDesc.ServiceName}
 			until(t, node.ID+" knows that it is no member", func() bool {
 				reason := must(cluster(node).Status(within(t), &pb.StatusRequest{}))(t).GetNotServingReason()
-				return strings.Contains(reason, "waits to be added") || strings.Contains(reason, "not a member")
+				return strings.Contains(reason, "waits to be added") || strings.Contains(reason, "not a member") ||
+					strings.Contains(reason, "may have been removed")
 			})
-			time.Sleep(time.Second) // health follows readiness at intervals
+			until(t, node.ID+" reports that", func() bool {
+				return must(health.Check(within(t), request))(t).GetStatus() == grpc_health_v1.HealthCheckResponse_NOT_SERVING
+			})
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 			defer cancel()
 			watch := must(health.Watch(ctx, request))(t)
-			for reply, err := watch.Recv(); status.Code(err) != codes.DeadlineExceeded; reply, err = watch.Recv() {
+			// Client and server notice the deadline at once, and each has its own code for it.
+			deadline, _ := ctx.Deadline()
+			for reply, err := watch.Recv(); time.Now().Before(deadline); reply, err = watch.Recv() {
 				if reply.GetStatus() != grpc_health_v1.HealthCheckResponse_NOT_SERVING {
 					t.Errorf("%s reports %v, %v", node.ID, reply, err)
 					break

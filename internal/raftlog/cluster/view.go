@@ -14,3 +14,9 @@ type View struct {
 	// Voters names the voters of the latest configuration in the same way. Only the view of a read has them.
 	Voters []string
 }
+
+// Outsider wraps the reason why a node is not ready, if it may be no member. No redaction reaches such a node.
+type Outsider struct{ Reason error }
+
+func (o Outsider) Error() string { return o.Reason.Error() }
+func (o Outsider) Unwrap() error { return o.Reason }
