@@ -26,7 +26,7 @@ func (s sight) Explain(
 			return e, err
 		}
 	}
-	if err := holds(&e.Head, seq); err != nil {
+	if err := v.holds(&e.Head, seq); err != nil {
 		return e, err
 	}
 	if e.Message, e.Applied, err = v.messageAndApplied(&e.Head, seq); err != nil {

@@ -44,19 +44,29 @@ func (s sight) Get(id tidemark.TimelineID, seq tidemark.SeqID) (m tidemark.Messa
 	if err != nil {
 		return tidemark.Message{}, 0, err
 	}
-	if err := holds(&h, seq); err != nil {
+	if err := v.holds(&h, seq); err != nil {
 		return tidemark.Message{}, 0, err
 	}
 	return v.messageAndApplied(&h, seq)
 }
 
 // holds returns ErrMessageNotFound unless the timeline has an entry with the SeqID.
-func holds(h *tidemark.Head, seq tidemark.SeqID) error {
+func (v *view) holds(h *tidemark.Head, seq tidemark.SeqID) error {
+	if v.isTrimmed(h, seq) {
+		return fmt.Errorf("%w: #%d of %q was trimmed or deleted, as was everything before #%d",
+			tidemark.ErrMessageNotFound, seq, h.Timeline, h.First)
+	}
 	if seq < h.First || seq > h.Last {
 		return fmt.Errorf("%w: %q holds %d to %d, not %d", tidemark.ErrMessageNotFound, h.Timeline, h.First, h.Last,
 			seq)
 	}
 	return nil
+}
+
+// isTrimmed reports whether the viewer may learn that an entry is gone. A participant may not: its head begins at its
+// join, and a hidden message must look like one that never existed.
+func (v *view) isTrimmed(h *tidemark.Head, seq tidemark.SeqID) bool {
+	return 0 < seq && seq < h.First && !v.limited(h.Timeline)
 }
 
 // GetByID is Get by message id.
@@ -95,8 +105,15 @@ func (v *view) seqOf(h *tidemark.Head, message tidemark.MessageID) (tidemark.Seq
 	if err == nil && e.SeqID == 0 {
 		e.SeqID, err = v.archivedSeqOf(h.Number, message, h.First)
 	}
-	if err == nil && e.SeqID < h.First {
-		err = fmt.Errorf("%w: %q holds no message id %q", tidemark.ErrMessageNotFound, h.Timeline, message)
+	if err != nil || e.SeqID >= h.First {
+		return e.SeqID, err
+	}
+	if v.isTrimmed(h, e.SeqID) {
+		return e.SeqID, v.holds(h, e.SeqID)
+	}
+	err = fmt.Errorf("%w: %q holds no message id %q", tidemark.ErrMessageNotFound, h.Timeline, message)
+	if v.isTrimmed(h, 1) { // the id of a trimmed message is forgotten after some days
+		err = fmt.Errorf("%w; the id is wrong, or its message was among those before #%d, which are gone", err, h.First)
 	}
 	return e.SeqID, err
 }

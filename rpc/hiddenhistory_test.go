@@ -1,6 +1,7 @@
 package rpc_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -71,4 +72,28 @@ func testHiddenHistoryStaysHidden(t *testing.T) {
 	}
 	_, err := bob.Read(ctx, tidemark.RemovalTrail)
 	wantError(t, "the removals of everybody", err, tidemark.ErrPermissionDenied)
+}
+
+// An operator learns that a message was trimmed. To a participant who joined later, its id looks like an unused one.
+func TestOnlyTheWholeViewTellsOfATrim(t *testing.T) { bubble.Run(t, testOnlyTheWholeViewTellsOfATrim) }
+func testOnlyTheWholeViewTellsOfATrim(t *testing.T) {
+	c, ctx := startMessenger(t), within(t)
+	for _, id := range []tidemark.MessageID{"trimmed", "hidden"} {
+		must(c.admin.Append(ctx, client.Draft{Timeline: "conv/1", ID: id}))(t)
+	}
+	c.join("conv/1", "bob")
+	must(c.admin.Trim(ctx, "conv/1", 2))(t)
+	bob := c.client(c.signIn("bob"))
+	says := func(who *client.Client, id tidemark.MessageID, want string) {
+		t.Helper()
+		_, err := who.GetByID(ctx, "conv/1", id)
+		if !errors.Is(err, tidemark.ErrMessageNotFound) || !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("the id %s: %v, want %s", id, err, want)
+		}
+	}
+	says(c.admin, "trimmed", `#1 of "conv/1" was trimmed or deleted, as was everything before #2`)
+	says(c.admin, "unused", "the id is wrong, or its message was among those before #2, which are gone")
+	for _, id := range []tidemark.MessageID{"trimmed", "hidden", "unused"} {
+		says(bob, id, fmt.Sprintf(`"conv/1" holds no message id %q`, id))
+	}
 }

@@ -25,12 +25,18 @@ func lacks(verbs tidemark.Verbs, where string) error {
 	return fmt.Errorf("%w: it needs %v %s", tidemark.ErrPermissionDenied, verbs, where)
 }
 
-// need is the rule of most calls.
+// need is the rule of most calls. Its error names the change of grants that would help.
 func need(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) error {
-	if missing := verbs &^ p.On(id); missing != 0 {
-		return &tidemark.TimelineError{Timeline: id, Err: lacks(missing, "on the timeline")}
+	missing, where := verbs&^p.On(id), "on the timeline"
+	switch {
+	case missing == 0:
+		return nil
+	case id.IsTrail() && !p.OnCluster().Has(tidemark.VerbAudit):
+		missing, where = tidemark.VerbAudit, "on the cluster"
+	case missing&p.Denied(id) != 0:
+		where += ", where a grant denies that"
 	}
-	return nil
+	return &tidemark.TimelineError{Timeline: id, Err: lacks(missing, where)}
 }
 
 // needOrParticipate is need for a call without a reader that a participation can allow.
