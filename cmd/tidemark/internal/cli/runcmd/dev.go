@@ -17,6 +17,7 @@ import (
 	"tidemark/cmd/tidemark/internal/devusers"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
+	"tidemark/console"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/testbed/child"
 	"tidemark/internal/testbed/localcluster"
@@ -332,6 +333,10 @@ func printDev(
 		}
 	}); err != nil {
 		return err
+	}
+	exports += "\n\nThe console is at " + scheme + cluster.Nodes[0].HTTPListen + console.Path
+	if certificates := cluster.Certificates; certificates != nil {
+		exports += "\nYour browser will warn of its certificate. Sign in with the key in " + certificates.KeyFile()
 	}
 	if f.signs() {
 		exports += "\n\nThe secret that signs the hooks is in " + f.hooksSecretFile()
