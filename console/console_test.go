@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"tidemark"
 	"tidemark/internal/testbed/must"
 )
 
@@ -160,5 +161,14 @@ func TestPageKnowsEveryAlert(t *testing.T) {
 	}
 	if known := strings.Count(string(source), `"Tidemark`); known != len(alerts) {
 		t.Errorf("src/alerts.ts has %d alerts, and rules.yaml %d", known, len(alerts))
+	}
+}
+
+func TestPageKnowsEveryVerb(t *testing.T) {
+	source := string(must.Get(os.ReadFile("src/fields.ts")))
+	list := regexp.MustCompile(`(?s)const verbs = \[(.*?)\]`).FindStringSubmatch(source)[1]
+	got, want := regexp.MustCompile(`[\w-]+`).FindAllString(list, -1), (^tidemark.Verbs(0)).Names()
+	if !slices.Equal(got, want) {
+		t.Errorf("src/fields.ts has the verbs %v, want %v", got, want)
 	}
 }

@@ -39,15 +39,23 @@ export const token = {
   set: (value: string) => sessionStorage.setItem("token", value),
 };
 
+/** The reasons of transient failures after which nothing was changed. */
+const notApplied = ["OVERLOADED", "NO_LEADER", "NOT_LEADER", "STOPPING", "DISK_FULL", "ARCHIVE_UNAVAILABLE"];
+
 /** Failure is a call that did not succeed. The status is 0 if there was no answer. The reason may be empty. */
 export class Failure extends Error {
   constructor(message: string, readonly status: number, readonly reason = "") {
     super(message);
   }
 
-  /** The same call may succeed later, or at another node. A write may have been applied. 501 is an unknown call. */
+  /** The same call may succeed later, or at another node. 501 is an unknown call. */
   get transient(): boolean {
     return this.status === 0 || this.status === 429 || (this.status >= 500 && this.status !== 501);
+  }
+
+  /** A write may have been applied. */
+  get uncertain(): boolean {
+    return this.transient && !notApplied.includes(this.reason);
   }
 }
 
@@ -139,6 +147,31 @@ export async function call<M extends keyof Calls>(
   const path = "/tidemark.v1." + method;
   if (localReads.on && reads.test(method)) request = { ...request, consistency: { local: {} } };
   return node === undefined ? post(path, request, signal) : JSON.parse(await send(node + path, request, signal));
+}
+
+/** How long callFastest waits for a node before it also asks the next. */
+const headStartMillis = 500;
+
+/** Makes a cheap read without waiting for a node that hangs. The node that answers first gets the next calls. */
+export async function callFastest<M extends keyof Calls>(
+  method: M, request: Sparse<Calls[M][0]>, left: AbortSignal,
+): Promise<Calls[M][1]> {
+  const [ended, first] = [new AbortController(), current];
+  const signal = AbortSignal.any([left, ended.signal]);
+  const attempts = settings.nodes.map(async (_, turn) => {
+    if (turn) await new Promise((resolve) => setTimeout(resolve, turn * headStartMillis));
+    signal.throwIfAborted();
+    const asked = (first + turn) % settings.nodes.length;
+    const answer = call(method, request, signal, settings.nodes[asked]);
+    await answer.catch((error) => {
+      if (error instanceof Failure && error.transient) throw error; // a refusal is an answer too
+    });
+    if (turn) current = asked;
+    return { answer };
+  });
+  const { answer } = await Promise.any(attempts).catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
+  ended.abort();
+  return answer;
 }
 
 /** Returns a handler for `catch` that turns failures with these statuses into undefined. */

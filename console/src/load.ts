@@ -1,7 +1,9 @@
 // When pages call. No page has a timer of its own, so none can call while it is hidden or after it was left.
 
-import { useEffect, useState } from "preact/hooks";
+import { useContext, useEffect, useState } from "preact/hooks";
 import { Failure } from "./client.js";
+import { parsed, reworded, type Fields } from "./fields.js";
+import { Round, type Params } from "./route.js";
 
 /** The pause between two loads of a page that is live, and before a retry. */
 export const liveMillis = 3000;
@@ -22,13 +24,13 @@ export interface Loaded<T> {
 }
 
 /**
- * Loads something: again when a key changes, after an action, after a transient failure, and `every` milliseconds
- * after the last answer if that is given. A slow link therefore gets fewer calls, and never a queue of them.
+ * Loads something: again when a key or the round changes, after an action, after a transient failure, and `every`
+ * milliseconds after the last answer if that is given. A slow link therefore gets fewer calls, and never a queue.
  */
 export function useLoad<T>(
   load: (signal: AbortSignal, last?: T) => Promise<T>, keys: unknown[] = [], every = 0,
 ): Loaded<T> {
-  const key = JSON.stringify(keys);
+  const key = JSON.stringify([keys, useContext(Round)]);
   const [state, setState] = useState<Loaded<T> & { key?: string }>({});
   const [actions, setActions] = useState(0);
   useEffect(() => {
@@ -50,4 +52,12 @@ export function useLoad<T>(
     return () => controller.abort();
   }, [key, every, actions]);
   return state.key === key ? state : {};
+}
+
+/** useAnswer is useLoad for the question of a form. It parses the values, and gives errors in the form's words. */
+export function useAnswer<T>(
+  fields: Fields, values: Params, load: (signal: AbortSignal, values: Params) => Promise<T>, keys: unknown[] = [],
+): Loaded<T> {
+  const { data, error } = useLoad(async (signal) => load(signal, parsed(fields, values)), [values, keys]);
+  return { data, error: error && reworded(fields, error) };
 }

@@ -4,7 +4,7 @@ import { render, type FunctionComponent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Dialog, Session, type Action } from "./action.js";
 import type { WhoAmIResponse } from "./api.js";
-import { call, token } from "./client.js";
+import { callFastest, token } from "./client.js";
 import { useLoad } from "./load.js";
 import { finish } from "./oidc.js";
 import { Outage } from "./outage.js";
@@ -25,7 +25,7 @@ import { Search } from "./pages/search.js";
 import { Timeline } from "./pages/timeline.js";
 import { Timelines } from "./pages/timelines.js";
 import { Trail } from "./pages/trail.js";
-import { href, useRoute, type Params } from "./route.js";
+import { href, Round, useRoute, type Params } from "./route.js";
 import { SignIn, signIn } from "./signin.js";
 import { Show } from "./ui.js";
 
@@ -51,7 +51,7 @@ const pages = new Map<string, [string, FunctionComponent<{ params: Params }>, st
 ]);
 
 function Shell({ caller }: { caller: WhoAmIResponse }) {
-  const { page, params } = useRoute();
+  const { page, params, round } = useRoute();
   const [action, ask] = useState<Action>();
   const [name, Page, entry = page] = pages.get(page) ?? ["No such page", () => null];
   const title = page === "timeline" ? `${name} ${params.id ?? ""}` : name;
@@ -80,7 +80,7 @@ function Shell({ caller }: { caller: WhoAmIResponse }) {
         <main>
           <h1 ref={heading} tabIndex={-1}>{title}</h1>
           <Outage quiet={entry === "overview" || entry === "members"} />
-          <Page key={title} params={params} />
+          <Round.Provider value={round}><Page key={title} params={params} /></Round.Provider>
         </main>
       </div>
       {action && <Dialog action={action} closed={() => ask(undefined)} />}
@@ -91,7 +91,7 @@ function Shell({ caller }: { caller: WhoAmIResponse }) {
 function App({ problem }: { problem?: string }) {
   const [refused, setRefused] = useState(!!problem);
   useEffect(() => addEventListener("refused", () => setRefused(true)), []);
-  const caller = useLoad((signal) => call("AccessService/WhoAmI", {}, signal));
+  const caller = useLoad((signal) => callFastest("AccessService/WhoAmI", {}, signal));
   if (refused) return <SignIn problem={problem} />;
   if (caller.data) return <Shell caller={caller.data} />;
   return <main class="narrow"><h1>Tidemark</h1><Show of={caller}>{() => null}</Show></main>;

@@ -4,8 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { localReads } from "./client.js";
 import { askNodes, bestStatus, whyNoStatus } from "./cluster.js";
 import { liveMillis, useLoad } from "./load.js";
-import { RunbookLink } from "./pages/runbook.js";
-import { Note } from "./ui.js";
+import { Note, RunbookLink } from "./ui.js";
 
 /** Diagnosis asks the nodes until one of them knows a leader. */
 function Diagnosis({ ended, readLocally }: { ended: () => void; readLocally: () => void }) {

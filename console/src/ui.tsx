@@ -3,6 +3,7 @@
 import { Fragment, type ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
 import { Failure } from "./client.js";
+import type { Fields } from "./fields.js";
 import type { Loaded } from "./load.js";
 import { href, type Params } from "./route.js";
 
@@ -29,6 +30,9 @@ export const TimelineLink = ({ id }: { id: string }) => <a href={href("timeline"
 export const MessageLink = (p: { timeline: string; seq: string; children?: Children }) =>
   <a href={href("message", { timeline: p.timeline, seq: p.seq })}>{p.children ?? `#${p.seq}`}</a>;
 
+export const RunbookLink = ({ alert }: { alert: string }) =>
+  <a href={href("runbook", { alert })} aria-label={`What to do about ${alert}`}>What to do</a>;
+
 export const Section = (p: { title: string; tools?: Children; children: Children }) => (
   <section aria-label={p.title}>
     <div class="row heading"><h2>{p.title}</h2><div class="row">{p.tools}</div></div>
@@ -47,23 +51,26 @@ export const Facts = ({ of }: { of: Record<string, Children> }) => (
   </dl>
 );
 
-/** What an error of the archive means, which a reader might take for a failure of the node or for a trim. */
-const archiveHints = new Map([
-  ["ARCHIVE_UNAVAILABLE", "Only archived messages are out of reach."],
-  ["ARCHIVE_DAMAGED", "These messages were not trimmed, and the nodes' own data is intact."],
+const archiveLink = <a href={href("archive")}>See the archive</a>;
+
+/** What an error means that a reader might take for a failure of the node or for a trim. */
+const hints = new Map([
+  ["ARCHIVE_UNAVAILABLE", <>Only archived messages are out of reach. {archiveLink}</>],
+  ["ARCHIVE_DAMAGED", <>These messages were not trimmed, and the nodes' own data is intact. {archiveLink}</>],
+  ["OVERLOADED", <>The node is up, and refuses some calls. <RunbookLink alert="TidemarkCallsRefused" /></>],
 ]);
 
 /** Show keeps the last result in view while loading fails, and says so. */
 export function Show<T>({ of: { data, error }, children }: { of: Loaded<T>; children: (data: T) => Children }) {
   const failure = error instanceof Failure ? error : undefined;
-  const hint = archiveHints.get(failure?.reason ?? "");
+  const hint = hints.get(failure?.reason ?? "");
   return (
     <>
       {error && (
         <Note tone={failure?.status === 403 ? "warn" : "bad"}>
           {error.message}{failure?.transient && ". Trying again"}
           {data !== undefined && ". What follows is the last answer"}.
-          {hint && <> {hint} <a href={href("archive")}>See the archive</a></>}
+          {hint && <> {hint}</>}
         </Note>
       )}
       {data !== undefined ? children(data) : !error && <p class="soft" aria-busy="true">Loading…</p>}
@@ -114,23 +121,15 @@ export function usePages(...keys: unknown[]) {
   return { token: tokens.at(-1) ?? "", buttons };
 }
 
-interface Field {
-  label: string;
-  hint?: string;
-  required?: boolean;
-  type?: "password";
-  /** Makes it a choice. The first option is the default. */
-  options?: string[];
-}
-
-/** Fields are the inputs of a form, by the name of their value. */
-export type Fields = Record<string, Field>;
-
 export const valuesOf = (form: HTMLFormElement) => Object.fromEntries(new FormData(form)) as Params;
+
+function empty(form: HTMLFormElement, name: string) {
+  (form.elements.namedItem(name) as HTMLInputElement).value = "";
+}
 
 export const Inputs = ({ fields, values = {}, readOnly }: { fields: Fields; values?: Params; readOnly?: boolean }) => (
   <>
-    {Object.entries(fields).map(([name, { label, hint, options, ...more }]) => (
+    {Object.entries(fields).map(([name, { label, hint, options, excludes, ...more }]) => (
       <label key={name + values[name]}>
         {label}
         {options ? (
@@ -141,12 +140,27 @@ export const Inputs = ({ fields, values = {}, readOnly }: { fields: Fields; valu
           <input
             name={name} defaultValue={values[name]} placeholder={hint} required={more.required} readOnly={readOnly}
             type={more.type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false}
+            onInput={({ currentTarget }) => excludes && empty(currentTarget.form!, excludes)}
           />
         )}
       </label>
     ))}
   </>
 );
+
+/** Secret shows a key on one line, with a button that copies it. */
+export function Secret({ label, of }: { label: string; of: string }) {
+  const [outcome, setOutcome] = useState("");
+  const copy = () => navigator.clipboard.writeText(of)
+    .then(() => setOutcome("Copied."), () => setOutcome("The browser refuses. Select the text, and copy it."));
+  return (
+    <div class="row secret">
+      <label>{label}<input readOnly value={of} onFocus={({ currentTarget }) => currentTarget.select()} /></label>
+      <button type="button" onClick={copy}>Copy</button>
+      <span class="soft" role="status">{outcome}</span>
+    </div>
+  );
+}
 
 /** Form calls only when it is sent, and not for each key. */
 export const Form = (p: { fields: Fields; values?: Params; button: string; send: (values: Params) => void }) => (

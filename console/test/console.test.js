@@ -60,7 +60,8 @@ const pages = [
   ["archive", /This cluster has no archive/, 1],
   ["access?principal=alice&verb=read&timeline=conv/7", /Yes: alice has read on conv\/7.*role:everyone allow/, 0],
   ["trail", /has verified the digests.*key\.create/, 0],
-  ["backups", /point: \d{4}-.* as of \S+ \S+ UTC admin .* backup full sent n\d [\d,]+ \S+ \S*B \S+ \S+ UTC Take/, 0],
+  ["backups", /point: \d{4}-.* as of \S+ \S+ UTC admin .* backup full sent n\d [\d,]+ \S+ \S*B \S+ \S+ UTC Take/,
+    7 / 3],
   ["runbook?alert=TidemarkNoLeader", /^Runbooks TidemarkNoLeader .* tidemark status .* For every alert/, 0],
   ["runbook?alert=a-full-disk", /^Runbooks A full disk .* 64 MiB [^|]*waits until you free space.* For every alert/, 0],
 ];
@@ -124,7 +125,7 @@ test("a node serves the page, and a key gets only its own rights", async (t) => 
   await tab.go("members", /needs the verb member/);
   assert.equal(await tab.page.locator("main button").count(), 0);
   await tab.go("timeline?id=conv/long", /needs read/);
-  await tab.go("trail", /needs read/);
+  await tab.go("trail", /needs audit/);
   await tab.go("devices", /needs audit/);
   await tab.go("changes", /needs changes/);
   await tab.click("Sign out");
@@ -355,8 +356,12 @@ test("policies, grants and keys are changed, and the trail proves it", async (t)
   const wrong = { Subject: "carol", Verbs: "fly", Scope: "room/" };
   await tab.act("Grant verbs", wrong, /grant carol fly room\//, /^Failed.*fly/);
   const key = { Name: "c1", Principal: "carol", "Lifetime in hours": "1" };
-  const created = await tab.act("Create a key", key, /key create c1 --principal=carol --lifetime=1h/, /tmk_/);
-  const carol = await open(t, created.split(" ").at(-1));
+  await tab.click("Create a key");
+  await tab.fill(key);
+  await tab.shows(/key create c1 --principal=carol --lifetime=1h/, "dialog pre");
+  await tab.click("Confirm");
+  const carol = await open(t, await tab.page.getByLabel("The key", { exact: true }).inputValue());
+  await tab.click("Close");
   await carol.shows(/carol, by key/, "header");
   await tab.act("Revoke: Revoke the key c1", {}, /key revoke c1/, /in force/);
   await carol.shows(/refuses this key/);

@@ -4,11 +4,12 @@ import { useContext } from "preact/hooks";
 import { Act, Session, useVerb } from "../action.js";
 import type { AccessKind, AccessRecord, ChangeAccessRequest, Grant } from "../api.js";
 import { call, type Sparse } from "../client.js";
-import { command, durationOf, durationText } from "../format.js";
+import { durationOf, durationText, verbsText } from "../fields.js";
+import { command } from "../format.js";
 import { useLoad } from "../load.js";
 import { secret, sha256 } from "../oidc.js";
 import type { Params } from "../route.js";
-import { pageSize, Section, Show, Table, Time, usePages } from "../ui.js";
+import { pageSize, Secret, Section, Show, Table, Time, usePages } from "../ui.js";
 import { grantColumns, Why } from "./why.js";
 
 async function change(request: Sparse<ChangeAccessRequest>, signal: AbortSignal): Promise<string> {
@@ -33,8 +34,6 @@ function List<K extends keyof AccessRecord>(p: {
   );
 }
 
-const verbsOf = (v: Params) => (v.verbs ?? "").split(/[\s,]+/).filter(Boolean);
-
 const onlyParticipants = "only for participants";
 const asNamedUser = "as the named user";
 
@@ -46,15 +45,17 @@ const allow = (
   <Act
     title="Grant verbs" effect="The subject is a principal, or role:NAME. For the whole cluster use the command line."
     fields={{
-      subject: { label: "Subject", required: true }, verbs: { label: "Verbs", hint: "read,tail", required: true },
+      subject: { label: "Subject", required: true },
+      verbs: { label: "Verbs", hint: "read,tail", required: true, parse: verbsText },
       scope: { label: "Scope", hint: "conv/", required: true },
       holds: { label: "Holds", options: ["in the whole scope", onlyParticipants, asNamedUser] },
     }}
-    command={(v) => command("grant", v.subject || "SUBJECT", verbsOf(v).join() || "VERBS", v.scope || "SCOPE",
+    command={(v) => command("grant", v.subject || "SUBJECT", v.verbs || "VERBS", v.scope || "SCOPE",
       forParticipants(v) && "--participants", asUser(v) && "--as-user")}
     run={(signal, v) => change({
       grant: {
-        subject: v.subject, verbs: verbsOf(v), scope: v.scope, participants: forParticipants(v), as_user: asUser(v),
+        subject: v.subject, verbs: v.verbs?.split(","), scope: v.scope,
+        participants: forParticipants(v), as_user: asUser(v),
       },
     }, signal)}
   />
@@ -75,15 +76,15 @@ const createKey = (
     title="Create a key" effect="This page makes the key, and shows it once. The cluster gets only its hash."
     fields={{
       name: { label: "Name", required: true }, principal: { label: "Principal", required: true },
-      hours: { label: "Lifetime in hours", hint: "2160, or 90d", required: true },
+      lifetime: { label: "Lifetime in hours", hint: "2160, or 90d", required: true, parse: durationText },
     }}
     command={(v) => command("key", "create", v.name || "NAME", `--principal=${v.principal || "PRINCIPAL"}`,
-      `--lifetime=${durationText(v.hours || "DURATION")}`)}
-    run={async (signal, { name, principal, hours }) => {
+      `--lifetime=${v.lifetime || "DURATION"}`)}
+    run={async (signal, { name, principal, lifetime }) => {
       if (!isSecureContext) throw new Error("the browser computes hashes only with https, or on localhost");
-      const [key, lifetime] = ["tmk_" + secret(), durationOf(hours!)];
-      const create_key = { name, principal, lifetime, hash: toBase64(await sha256(key)) };
-      return `${await change({ create_key }, signal)} The key is ${key}`;
+      const key = "tmk_" + secret();
+      const create_key = { name, principal, lifetime: durationOf(lifetime!), hash: toBase64(await sha256(key)) };
+      return { text: await change({ create_key }, signal), more: <Secret label="The key" of={key} /> };
     }}
   />
 );

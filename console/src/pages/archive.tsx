@@ -7,8 +7,7 @@ import { patienceMillis } from "../cluster.js";
 import { bytes, command, count, duration, plural } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
 import { href } from "../route.js";
-import { Badge, Facts, Note, Section, Show, Table, Time } from "../ui.js";
-import { RunbookLink } from "./runbook.js";
+import { Badge, Facts, Note, RunbookLink, Section, Show, Table, Time } from "../ui.js";
 
 /** Answers has the status that knows best, all nodes that have answered, and the errors of the others. */
 interface Answers {

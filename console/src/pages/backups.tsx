@@ -1,8 +1,8 @@
 import { useVerb } from "../action.js";
-import type { Message } from "../api.js";
+import type { Message, ReadResponse } from "../api.js";
 import { askNodes, bestStatus, type Node } from "../cluster.js";
 import { bytes, count, duration } from "../format.js";
-import { useLoad } from "../load.js";
+import { liveMillis, useLoad } from "../load.js";
 import { values } from "../metrics.js";
 import { Badge, Note, Section, Show, Table, Time, usePages } from "../ui.js";
 import { Schedules } from "./lookout.js";
@@ -20,7 +20,8 @@ export const restorePointMetric = "rpc_backup_restore_point_timestamp_seconds";
 /** Returns what a record says about a backup. Only one that is done has more than the kind. */
 function factsOf(m: Message) {
   const [, kind, index, size, complete, ifStored] =
-    /^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)( if stored)?|may be stale))?$/s.exec(detailOf(m))!;
+    /^(.*?)(?:, up to index (\d+), (\d+) bytes, (?:complete as of (\S+)( if stored)?|may be stale))?$/s
+      .exec(detailOf(m))!;
   return { kind, index, size, complete, ifStored, stale: !!index && !complete };
 }
 
@@ -78,7 +79,7 @@ export function RestorePoint({ of, nodes }: { of: Coverage; nodes: Node[] }) {
 function Summary() {
   const audits = useVerb("audit");
   const trail = useLoad(async (signal) => (audits ? coverageOfTrail(signal) : {}));
-  const loaded = useLoad((signal) => askNodes(signal, RegExp(restorePointMetric)));
+  const loaded = useLoad((signal) => askNodes(signal, RegExp(restorePointMetric)), [], liveMillis);
   return (
     <Show of={loaded}>
       {(nodes) => {
@@ -128,7 +129,11 @@ const columns = {
 
 export function Backups() {
   const { token, buttons } = usePages();
-  const loaded = useLoad((signal) => readTrail(token, scanned, signal), [token]);
+  // The first page is live. It reads one entry to learn whether the trail has grown.
+  const loaded = useLoad<ReadResponse | null>(async (signal, last) => {
+    const same = last && (await readTrail(token, 1, signal))?.last_seq_id === last.last_seq_id;
+    return same ? last : readTrail(token, scanned, signal);
+  }, [token], token ? 0 : liveMillis);
   return (
     <>
       <Summary />

@@ -3,8 +3,7 @@ import { call, Failure, settings } from "../client.js";
 import { command, count, duration, plural } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
 import { go, type Params } from "../route.js";
-import { Note, Section, Show, Table, TimelineLink, Toggle } from "../ui.js";
-import { RunbookLink } from "./runbook.js";
+import { Note, RunbookLink, Section, Show, Table, TimelineLink, Toggle } from "../ui.js";
 
 const listed = 20;
 

@@ -8,8 +8,9 @@ import { hooksPrefix, listHooks, type Hook } from "../hooks.js";
 import { liveMillis, useLoad } from "../load.js";
 import { allows } from "../participation.js";
 import { href, type Params } from "../route.js";
-import { Badge, Facts, Note, pageSize, Section, Show, Table, Time, TimelineLink, type Tone } from "../ui.js";
-import { RunbookLink } from "./runbook.js";
+import {
+  Badge, Facts, Note, pageSize, RunbookLink, Section, Show, Table, Time, TimelineLink, type Tone,
+} from "../ui.js";
 
 const tones: Record<Hook["status"], Tone> = { active: "good", failing: "bad", stopped: "warn", silent: "bad" };
 

@@ -1,8 +1,7 @@
 import type { StatusResponse } from "../api.js";
 import { isOverdue } from "../cluster.js";
 import { duration } from "../format.js";
-import { Badge, Section, Table, Time } from "../ui.js";
-import { RunbookLink } from "./runbook.js";
+import { Badge, RunbookLink, Section, Table, Time } from "../ui.js";
 
 /** Differences shows a rolling change too, which the alert waits out. */
 export const Differences = ({ of: status }: { of: StatusResponse }) => !status.setting_differences?.length ? null : (

@@ -5,9 +5,8 @@ import { askNodes, bestStatus, labelOf, votes, whyNoStatus, type Node } from "..
 import { compare } from "../compare.js";
 import { bytes, command, count, duration, plural } from "../format.js";
 import { liveMillis, useLoad } from "../load.js";
-import { Badge, Note, Section, Show, Table, Time } from "../ui.js";
+import { Badge, Note, RunbookLink, Section, Show, Table, Time } from "../ui.js";
 import { Replace } from "./replace.js";
-import { RunbookLink } from "./runbook.js";
 
 /** The columns of every table of members. The values of a member that does not answer are not known. */
 export const memberColumns = {
@@ -22,19 +21,25 @@ export const memberColumns = {
   Clock: (m: Member) => m.reachable && m.clock_error && `${duration(m.clock_offset)} ± ${duration(m.clock_error)}`,
 };
 
+/** Only a refused connection shows that no process runs. A process that hangs accepts one, and then says nothing. */
+const adviceFor = ({ unreachable_reason: reason }: Member) =>
+  /connection refused/.test(reason) ? "Its process does not run. Start it: it catches up by itself."
+  : /deadline exceeded|time(d )?out/.test(reason)
+    ? "It hangs, or its machine or network is down. If its process runs, check its disk, then kill and start it."
+  : "Read the end of its log. Once it runs and is reached, it catches up by itself.";
+
 /** Unreachable says of each member that does not answer since when, and why. */
 export const Unreachable = ({ of: status }: { of: StatusResponse }) => (
   <>
     {status.members.filter((m) => !m.reachable).map((m) => {
       const silence = (Date.parse(status.cluster_time ?? "") - Date.parse(m.last_heard_at ?? "")) / 1000;
       return (
-        <Note tone="warn">
+        <Note tone={m.standby ? "warn" : "bad"}>
           {m.last_heard_at
             ? <>{m.node_id} was last heard at <Time of={m.last_heard_at} />, {duration(Math.round(silence))} ago.</>
             : `${status.node_id} does not know when ${m.node_id} was last up.`}
           {m.unreachable_reason && ` ${status.node_id} reports: ${m.unreachable_reason}.`}
-          {" "}If it is only stopped or rebooting, start it: it catches up by itself. Replace it only if its disk is
-          lost. <RunbookLink alert="TidemarkMemberUnreachable" />
+          {" "}{adviceFor(m)} Replace it only if its disk is lost. <RunbookLink alert="TidemarkMemberUnreachable" />
         </Note>
       );
     })}
@@ -135,7 +140,7 @@ function Audit({ members, nodes }: { members: Member[]; nodes: (Node | undefined
   const missing = members.filter((_, i) => !nodes[i]).map((m) => m.node_id).join(", ");
   return (
     <Act
-      verb="audit" title="Compare all members" command={() => command("audit", "--state")}
+      harmless verb="audit" title="Compare all members" command={() => command("audit", "--state")}
       effect={missing ? `This page does not reach ${missing}. Use the command, or tidemark console with all nodes.`
         : "Each member reads all its data at one log index. Clients can write meanwhile."}
       run={missing ? undefined : (signal) => compare(nodes as Node[], signal)}

@@ -1,13 +1,15 @@
 import type { ComponentChildren as Children } from "preact";
 import { useState } from "preact/hooks";
 import { useVerb } from "../action.js";
-import type { ExplainedUser, ExplainResponse, Message as Entry } from "../api.js";
+import type { ExplainedUser, ExplainResponse, Message as Entry, Participant } from "../api.js";
 import { call, settings } from "../client.js";
 import { Content, Reveal } from "../content.js";
+import { seqText } from "../fields.js";
 import { command, count, hex } from "../format.js";
-import { useLoad } from "../load.js";
-import { go, type Params } from "../route.js";
-import { Badge, Facts, Form, MessageLink, Note, pageSize, Section, Show, Time, TimelineLink } from "../ui.js";
+import { useAnswer, useLoad } from "../load.js";
+import { go, href, type Params } from "../route.js";
+import { Badge, Facts, Form, MessageLink, Note, pageSize, Section, Show, Table, Time, TimelineLink } from "../ui.js";
+import { useParticipants } from "./participants.js";
 
 /** Station is one stop on the way. Its colour repeats what its figure says. */
 function Station(p: { name: string; has: string | number; of?: string | number; figure?: string; children: Children }) {
@@ -60,7 +62,7 @@ function reachText({ reach, first_seq_id }: ExplainedUser): string {
   const texts: Record<string, string> = {
     REACH_NEVER_TOOK_PART: "is no participant, and no removal is on record",
     REACH_REMOVED: "was removed",
-    REACH_JOINED_LATER: `joined later, at #${first_seq_id}`,
+    REACH_JOINED_LATER: `joined later, at #${count(first_seq_id)}`,
     REACH_MARKED_AT_JOIN: "got it as history from before the join",
     REACH_CLEARED: "has cleared it",
     REACH_NOT_FETCHED: "has not fetched it from the timeline. To see the inbox, you need inspect on it",
@@ -70,6 +72,37 @@ function reachText({ reach, first_seq_id }: ExplainedUser): string {
     REACH_READ: "has read it",
   };
   return texts[reach] ?? reach;
+}
+
+/** Everybody lists the participants, with what the answer says of each. A link asks about one of them in full. */
+function Everybody({ of: e }: { of: ExplainResponse }) {
+  const { timeline, seq_id } = e.message!;
+  const { page, buttons } = useParticipants({ timeline });
+  function stateOf({ user, first_seq_id }: Participant) {
+    if (BigInt(seq_id) < BigInt(first_seq_id)) return <Badge>joined later, at #{count(first_seq_id)}</Badge>;
+    if (e.message!.sender.split("#")[0] === user) return <Badge>sent it</Badge>;
+    const cursor = e.cursors.find(({ reader }) => reader.split("#")[0] === user);
+    if (cursor) return <Badge tone="good">{BigInt(cursor.read_seq_id) < BigInt(seq_id) ? "stored" : "read"}</Badge>;
+    return e.cursors.length < Number(e.delivered_count) ? "not listed" : <Badge tone="warn">no receipt</Badge>;
+  }
+  if (page.data?.participants.length === 0 && !buttons) return null;
+  return (
+    <Section title="Participants">
+      <Show of={page}>
+        {({ participants }) => (
+          <Table name="Participants" rows={participants} id={(p) => p.user} empty="Nobody." columns={{
+            User: (p) => p.user,
+            Message: stateOf,
+            Details: ({ user }) => (
+              <a href={href("message", { timeline, seq: seq_id, user })} aria-label={`Ask about ${user}`}
+                onClick={() => scrollTo(0, 0)}>Ask</a>
+            ),
+          }} />
+        )}
+      </Show>
+      {buttons}
+    </Section>
+  );
 }
 
 function Revealed({ of: { timeline, seq_id } }: { of: Entry }) {
@@ -88,11 +121,21 @@ function Trace({ of: { log_index, message } }: { of: ExplainResponse }) {
   return <>If it was traced: {url ? <a href={url} target="_blank" rel="noreferrer">{attribute}</a> : attribute}</>;
 }
 
-function Explained({ timeline, seq, id, user }: Params) {
-  const [[shown, setShown], [asked, setAsked]] = [useState(false), useState(0)];
+const fields = {
+  timeline: { label: "Timeline", required: true },
+  seq: { label: "SeqId", api: "seq_id", parse: seqText, excludes: "id" },
+  id: { label: "or message id", api: "message_id", excludes: "seq" },
+  user: { label: "For the user" },
+};
+
+function Explained({ params }: { params: Params }) {
+  const [[shown, setShown], { timeline, user }] = [useState(false), params];
   // This page is not live, because Explain reads all cursors and asks every member and gateway.
-  const explained = useLoad((signal) => call("TimelineService/Explain",
-    { timeline, seq_id: seq, message_id: id, user, max_items: pageSize, without_content: true }, signal), [asked]);
+  const explained = useAnswer(fields, params, async (signal, { seq, id }) => {
+    if (!id && !Number(seq)) throw new Error("Give a SeqId from 1 on, or a message id");
+    return call("TimelineService/Explain",
+      { timeline, seq_id: seq, message_id: id, user, max_items: pageSize, without_content: true }, signal);
+  });
   return (
     <Show of={explained}>
       {(e) => {
@@ -100,8 +143,8 @@ function Explained({ timeline, seq, id, user }: Params) {
         const revision = m.revision && m.revision.seq_id !== "0" ? m.revision : undefined;
         return (
           <>
-            <Section title="Its way" tools={<button onClick={() => setAsked(asked + 1)}>Ask again</button>}>
-              {e.user && <p><strong>{user}</strong> {reachText(e.user)}.</p>}
+            <Section title="Its way" tools={<button onClick={() => go("message", params)}>Ask again</button>}>
+              {e.user && <Note><strong>{user}</strong> {reachText(e.user)}.</Note>}
               <Way of={e} />
               {e.truncated && <Note>All are counted, but at most {pageSize} inboxes and readers are named.</Note>}
               <small class="soft">Stored and read go by the cursors of this timeline. An inbox has its own.</small>
@@ -120,9 +163,10 @@ function Explained({ timeline, seq, id, user }: Params) {
                   </>
                 ),
                 Trace: e.log_index !== "0" && <Trace of={e} />,
-                Command: <code>{command("explain", m.timeline, "--seq", m.seq_id)}</code>,
+                Command: <code>{command("explain", m.timeline, "--seq", m.seq_id, user && `--user=${user}`)}</code>,
               }} />
             </Section>
+            {!m.source && <Everybody of={e} />}
           </>
         );
       }}
@@ -132,14 +176,8 @@ function Explained({ timeline, seq, id, user }: Params) {
 
 export const Message = ({ params }: { params: Params }) => (
   <>
-    <Form
-      fields={{
-        timeline: { label: "Timeline", required: true }, seq: { label: "SeqId" }, id: { label: "or message id" },
-        user: { label: "For the user" },
-      }}
-      values={params} button="Explain" send={(values) => go("message", values)}
-    />
-    {params.timeline ? <Explained key={JSON.stringify(params)} {...params} />
+    <Form fields={fields} values={params} button="Explain" send={(values) => go("message", values)} />
+    {params.timeline ? <Explained key={JSON.stringify(params)} params={params} />
       : <p class="soft">Name a message to see its way from the log to the devices.</p>}
   </>
 );

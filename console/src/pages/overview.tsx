@@ -9,12 +9,11 @@ import { listHooks } from "../hooks.js";
 import { liveMillis, useLoad } from "../load.js";
 import { increase, p99, sum, value, type Span } from "../metrics.js";
 import { href } from "../route.js";
-import { Badge, Facts, Note, Section, Show, Table, Time } from "../ui.js";
+import { Badge, Facts, Note, RunbookLink, Section, Show, Table, Time } from "../ui.js";
 import { ageOf, coverageOf, coverageOfTrail, RestorePoint, restorePointMetric } from "./backups.js";
 import { Jobs } from "./jobs.js";
 import { Deadlines, Differences, Schedules } from "./lookout.js";
 import { CatchingUp, memberColumns, Unreachable } from "./members.js";
-import { RunbookLink } from "./runbook.js";
 
 const wanted = new RegExp(`^(${[
   "insecure", "disk_.*", "tls_.*", "auth_token_keys_broken", "rpc_(messages_appended|calls_refused)_total",
@@ -160,9 +159,10 @@ export function Overview() {
         const coverage = coverageOf(nodes, trail);
         const [status, alerts] = [bestStatus(nodes), firing(hooks.data?.hooks ?? [], history, ageOf(coverage, nodes))];
         const restorePoint = <RestorePoint of={coverage} nodes={nodes} />;
+        const critical = alerts.some((alert) => alert.severity === "critical");
         return (
           <>
-            <Note tone={!status?.leader_id ? "bad" : alerts.length ? "warn" : "good"}>
+            <Note tone={critical || !status?.leader_id ? "bad" : alerts.length ? "warn" : "good"}>
               {!status ? whyNoStatus(nodes) + "." : !status.leader_id ? "The cluster has no leader."
                 : `${status.leader_id} leads, in term ${status.term}.`}
               {alerts.length > 0 && ` ${plural(alerts.length, "alert")} would fire.`}

@@ -3,18 +3,19 @@
 import { Act } from "../action.js";
 import type { Conversation, ListParticipantsResponse, Participant, SetParticipantsRequest } from "../api.js";
 import { call, ignoring, type Sparse } from "../client.js";
+import type { Fields } from "../fields.js";
 import { command, count, plural } from "../format.js";
 import { useLoad } from "../load.js";
 import { roleName, roleNames, roleOf } from "../participation.js";
 import { go, href, type Params } from "../route.js";
-import { Facts, Form, pageSize, Section, Show, Table, Time, TimelineLink, usePages, type Fields } from "../ui.js";
+import { Facts, Form, pageSize, Section, Show, Table, Time, TimelineLink, usePages } from "../ui.js";
 import { Dialogs } from "./dialogs.js";
 
 export const UserLink = ({ user }: { user: string }) => <a href={href("conversations", { user })}>{user}</a>;
 
 type Page = Pick<ListParticipantsResponse, "participants" | "conversation" | "next_page_token">;
 
-function useParticipants(by: { timeline: string } | { user: string }) {
+export function useParticipants(by: { timeline: string } | { user: string }) {
   const { token, buttons } = usePages(by);
   const page = useLoad<Page>(async (signal) => {
     const request = { ...by, page_size: pageSize, page_token: token };

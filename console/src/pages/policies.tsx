@@ -1,12 +1,16 @@
 import { Act } from "../action.js";
 import type { Policy } from "../api.js";
 import { call, Failure, type Sparse } from "../client.js";
-import { bytes, command, count, duration, durationField, durationOf, durationText, plural } from "../format.js";
+import { countText, durationField, durationOf, durationText, sizeText, type Fields } from "../fields.js";
+import { bytes, command, count, duration, plural } from "../format.js";
 import { useLoad } from "../load.js";
 import { href, type Params } from "../route.js";
 import { Section, Show, Table } from "../ui.js";
 
 const defaultKeepHot = "20";
+
+const counts = ["max_messages", "max_bytes", "keep_at_least", "keep_hot"] as const;
+const ages = ["max_age", "archive_after", "cursor_max_idle", "compact_revisions_after"] as const;
 
 /** Returns a count of a policy, or "" for 0. */
 const given = (n = "0") => (n === "0" ? "" : n);
@@ -60,92 +64,112 @@ async function trial(policy: Sparse<Policy>, signal: AbortSignal) {
 /** Returns what would be trimmed now if the policy were set. It changes nothing. */
 export const dryRun = async (policy: Sparse<Policy>, signal: AbortSignal) => (await trial(policy, signal)).text;
 
-/** Returns what must be confirmed before a policy is set or removed. typed is the age as the form has it. */
-async function dangerOf(policy: Sparse<Policy>, signal: AbortSignal, typed = ""): Promise<string> {
+/** Returns what must be confirmed before a policy is set or removed. v are the values of its form. */
+async function dangerOf(policy: Sparse<Policy>, signal: AbortSignal, v: Params = {}): Promise<string> {
   const { loses, text } = await trial(policy, signal).catch((error: Error) => {
     if (!(error instanceof Failure) || !error.reason?.startsWith("ARCHIVE_")) throw error;
     return { loses: true, text: `It may trim messages that cannot be counted now: ${error.message}.` };
   });
-  const minutes = /^\d+m$/.test(durationText(typed));
-  return [minutes && `${typed} is in minutes, not months.`, loses && text].filter(Boolean).join(" ");
+  const minutes = ages.map((name) => v[name] ?? "").filter((typed) => /^\d+m$/.test(typed));
+  return [...minutes.map((typed) => `${typed} is in minutes, not months.`), ...(loses ? [text] : [])].join(" ");
 }
 
-const matches = { exact: "only the timeline with this id", partial: "every id that begins so" };
-const firstLimit = "the first one reached counts";
-
-const conditionFields = {
-  hours: { label: "Trim what is older than, in hours", hint: "720, or 30d" },
-  messages: { label: "Trim what is beyond the newest so many messages" },
-  limits: { label: "With several limits", options: ["", firstLimit] },
-  keep: { label: "Always keep so many" },
-  archive: { label: "Archive what is older than, in hours", hint: "720, or 30d" },
-  hot: { label: "but for the newest so many messages", hint: defaultKeepHot },
+const matches = {
+  exact: "only the timeline with this id", partial: "every id that begins so", all: "all timelines, if it is empty",
 };
+const firstLimit = "the first one reached counts";
+const allReaders = "all readers with a cursor";
+
+const age = (label: string) => ({ label, hint: "720, or 30d", parse: durationText });
+
+/** Each has the name of its field in Policy, which is also that of its flag. */
+const conditionFields = {
+  max_age: age("Trim what is older than, in hours"),
+  max_messages: { label: "Trim what is beyond the newest so many messages", parse: countText },
+  max_bytes: { label: "Trim what is beyond this size", hint: "1 GiB", parse: sizeText },
+  first_limit: { label: "With several limits", options: ["", firstLimit] },
+  acked_by_all: { label: "Trim only what was delivered to", options: ["", allReaders] },
+  acked_by: { label: "and to these readers", hint: "archiver, indexer" },
+  keep_at_least: { label: "Always keep so many", parse: countText },
+  cursor_max_idle: age("Remove cursors that are idle for, in hours"),
+  archive_after: age("Archive what is older than, in hours"),
+  keep_hot: { label: "but for the newest so many messages", hint: defaultKeepHot, parse: countText },
+  compact_revisions_after: age("Compact revisions after, in hours"),
+} satisfies Fields;
 
 const fields = {
-  prefix: { label: "Prefix", hint: "conv/", required: true },
+  prefix: { label: "Prefix", hint: "conv/" },
   match: { label: "A prefix that does not end in / matches", options: ["", ...Object.values(matches)] },
   ...conditionFields,
 };
 
 const valuesOf = (p: Policy): Params => ({
-  hours: durationField(p.max_age), messages: given(p.max_messages), keep: given(p.keep_at_least),
-  archive: durationField(p.archive_after), hot: given(p.keep_hot), limits: p.first_limit ? firstLimit : "",
+  ...Object.fromEntries(counts.map((name) => [name, given(p[name])])),
+  ...Object.fromEntries(ages.map((name) => [name, durationField(p[name])])),
+  first_limit: p.first_limit ? firstLimit : "", acked_by_all: p.acked_by_all ? allReaders : "",
+  acked_by: p.acked_by.join(", "),
 });
 
-/** Returns the policy of a form. What the form has no field for is that of the old policy. */
-const policyOf = (v: Params, old?: Policy): Sparse<Policy> => ({
-  ...old, prefix: old?.prefix ?? v.prefix, max_age: v.hours ? durationOf(v.hours) : undefined,
-  max_messages: v.messages || undefined, keep_at_least: v.keep || undefined,
-  archive_after: v.archive ? durationOf(v.archive) : undefined, keep_hot: v.hot || undefined,
-  exact: v.match === matches.exact || undefined, partial: v.match === matches.partial || undefined,
-  first_limit: v.limits === firstLimit || undefined,
-});
+/** The name of a reader may have a comma, so a list that was not edited is not split. */
+const readersOf = ({ acked_by = "" }: Params, old?: Policy) => acked_by === old?.acked_by.join(", ") ? old.acked_by
+  : acked_by.split(",").map((reader) => reader.trim()).filter(Boolean);
 
-/** Returns the command line for the same policy as policyOf. It removes a condition of the old policy with 0. */
+/** Returns the policy of a form. */
+function policyOf(v: Params, old?: Policy): Sparse<Policy> {
+  const prefix = old?.prefix ?? v.prefix ?? "";
+  if (!old && !prefix && v.match !== matches.all) throw new Error(`give a prefix, or choose “${matches.all}”`);
+  if (!old && prefix && !prefix.endsWith("/") && v.match !== matches.exact && v.match !== matches.partial) {
+    throw new Error(`${prefix} does not end in /, so choose “${matches.exact}” or “${matches.partial}”`);
+  }
+  return {
+    ...Object.fromEntries(counts.map((name) => [name, v[name]])),
+    ...Object.fromEntries(ages.map((name) => [name, v[name] && durationOf(v[name])])),
+    prefix, acked_by: readersOf(v, old), acked_by_all: !!v.acked_by_all, first_limit: !!v.first_limit || undefined,
+    exact: v.match === matches.exact || undefined, partial: v.match === matches.partial || undefined,
+  };
+}
+
+/** Returns the command line for the same policy as policyOf. It names the conditions that the old policy loses. */
 function set(v: Params, old?: Policy, ...more: string[]): string {
   const was = old ? valuesOf(old) : {};
-  const value = (field: string) => v[field] || (was[field] ? "0" : "");
-  const age = (field: string) => (v[field] ? durationText(v[field]) : value(field));
-  const flags = Object.entries({
-    "max-age": age("hours"), "max-messages": value("messages"), "keep-at-least": value("keep"),
-    "archive-after": age("archive"), "keep-hot": value("hot"),
-    "max-bytes": given(old?.max_bytes), "cursor-max-idle": durationField(old?.cursor_max_idle),
-    "compact-revisions-after": durationField(old?.compact_revisions_after),
-  }).map(([flag, text]) => !!text && `--${flag}=${text}`);
-  const readers = old?.acked_by.map((reader) => `--acked-by=${reader}`) ?? [];
-  return command("policy", "set", old?.prefix ?? (v.prefix || "PREFIX"),
-    v.match === matches.exact && "--exact", v.match === matches.partial && "--partial", ...flags,
-    v.limits ? "--first-limit" : !!was.limits && "--first-limit=false",
-    old?.acked_by_all && "--acked-by-all", ...readers, ...more);
+  const flags = Object.entries(conditionFields).flatMap(([name, field]) => {
+    const flag = "--" + name.replaceAll("_", "-");
+    if (!v[name] && !was[name]) return [];
+    if ("options" in field) return v[name] ? flag : `${flag}=false`;
+    if (name !== "acked_by") return `${flag}=${v[name] || 0}`;
+    return v[name] ? readersOf(v, old).map((reader) => `${flag}=${reader}`) : `${flag}=`;
+  });
+  return command("policy", "set", old?.prefix ?? (v.prefix || (v.match === matches.all ? "" : "PREFIX")),
+    v.match === matches.exact && "--exact", v.match === matches.partial && "--partial", ...flags, ...more);
 }
 
 /** Is dangerOf for a form. It refuses a policy that does nothing, which the nodes would take for a removal. */
 async function check(v: Params, signal: AbortSignal, old?: Policy): Promise<string> {
   const policy = policyOf(v, old);
-  const { max_age, max_messages, max_bytes, cursor_max_idle, compact_revisions_after, archive_after } = policy;
-  const numbers = [max_age, max_messages, max_bytes, cursor_max_idle, compact_revisions_after, archive_after];
+  const numbers = [policy.max_messages, policy.max_bytes, ...ages.map((name) => policy[name])];
   if (!numbers.some((n) => parseFloat(n ?? "")) && !policy.acked_by_all && !policy.acked_by?.length) {
     throw new Error("give an age or a number of messages");
   }
-  return dangerOf(policy, signal, v.hours);
+  return dangerOf(policy, signal, v);
 }
 
 const save = (policy: Sparse<Policy>, signal: AbortSignal) =>
   call("TimelineService/SetPolicy", { policy }, signal).then(() => "The policy is set.");
 
+/** Everybody gets these, because a caller may have the verb policy on any prefix. */
 const tools = (
   <>
     <Act
-      verb="policy" title="Try a policy" effect="This changes nothing." fields={fields}
+      harmless title="Try a policy" effect="This changes nothing." fields={fields}
       command={(v) => set(v, undefined, "--dry-run")} run={async (signal, v) => dryRun(policyOf(v), signal)}
     />
     <Act
-      verb="policy" title="Set a policy" fields={fields} command={(v) => set(v)}
+      title="Set a policy" fields={fields} command={(v) => set(v)}
       effect="If stored messages would be trimmed, you see them first."
       check={async (signal, v) => {
+        const { prefix } = policyOf(v);
         const { policies } = await call("TimelineService/ListPolicies", {}, signal);
-        if (policies.some((p) => p.prefix === v.prefix)) {
+        if (policies.some((p) => p.prefix === prefix)) {
           throw new Error("the prefix has a policy: use Edit in its row");
         }
         return check(v, signal);
@@ -159,7 +183,7 @@ const Edit = ({ of }: { of: Policy }) => (
   <Act
     label="Edit" title={`Edit the policy of ${of.prefix || "all timelines"}`}
     fields={conditionFields} values={valuesOf(of)} command={(v) => set(v, of)}
-    effect="Conditions without a field here stay. If stored messages would be trimmed, you see them first."
+    effect="If stored messages would be trimmed, you see them first."
     check={(signal, v) => check(v, signal, of)} run={async (signal, v) => save(policyOf(v, of), signal)}
   />
 );

@@ -5,9 +5,6 @@ import { useLoad } from "../load.js";
 import { href, type Params } from "../route.js";
 import { Section, Show, Table } from "../ui.js";
 
-export const RunbookLink = ({ alert }: { alert: string }) =>
-  <a href={href("runbook", { alert })} aria-label={`What to do about ${alert}`}>What to do</a>;
-
 /** Inline renders code, bold text and links. The server has no other page of the docs, so it names those. */
 const Inline = ({ of }: { of: string }) => (
   <>

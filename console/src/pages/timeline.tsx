@@ -1,9 +1,10 @@
 import { useState } from "preact/hooks";
 import type { ReadRequest, ReadResponse, Timeline as Head } from "../api.js";
-import { call, type Sparse } from "../client.js";
+import { call, ignoring, type Sparse } from "../client.js";
 import { Content, pairs, Reveal } from "../content.js";
+import { seqText } from "../fields.js";
 import { bytes, count, duration, hex, plural } from "../format.js";
-import { useLoad } from "../load.js";
+import { useAnswer, useLoad } from "../load.js";
 import { go, type Params } from "../route.js";
 import {
   Facts, Form, MessageLink, Note, pageSize, Section, Show, Table, Time, TimelineLink, Toggle, usePages,
@@ -13,24 +14,32 @@ import { conditions, dryRun, narrowed, policyFor } from "./policies.js";
 
 const tailMillis = 1000;
 
-/** Returns where a page begins. `from` is a SeqId, a time, or else the id of a message. */
-async function startOf({ id, from, before }: Params, signal: AbortSignal): Promise<Sparse<ReadRequest>> {
+/**
+ * Returns where a page begins. `from` is a SeqId, a time, or else the id of a message. Digits are an id only beyond the
+ * last SeqId, or in quotes.
+ */
+async function startOf({ from: typed, before }: Params, head: Head, signal: AbortSignal): Promise<Sparse<ReadRequest>> {
+  const from = typed?.trim();
   if (before) return { before_seq_id: before };
   if (!from) return { newest: true };
-  if (/^\d+$/.test(from)) return { from_seq_id: from };
   const time = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d(?::[\d.]+)?)(Z|[+-]\d\d:\d\d| UTC)?)?$/.exec(from);
   if (time) {
     const [, day, clock = "00:00", zone = "Z"] = time;
-    return { from_time: new Date(`${day}T${clock}${zone.replace(" UTC", "Z")}`).toISOString() };
+    const date = new Date(`${day}T${clock}${zone.replace(" UTC", "Z")}`);
+    if (Number.isNaN(date.getTime())) throw new Error(`There is no such time as ${from}`);
+    return { from_time: date.toISOString() };
   }
-  const request = { timeline: id, message_id: from, without_content: true };
-  const { message } = await call("TimelineService/Get", request, signal);
-  return { from_seq_id: message!.seq_id };
+  const seq = /^#?(\d+|\d{1,3}(,\d{3})+)$/.test(from) ? from.replace(/\D/g, "") : undefined;
+  if (seq && BigInt(seq) <= BigInt(head.last_seq_id)) return { from_seq_id: seq };
+  const request = { timeline: head.timeline, message_id: from.replace(/^"(.+)"$/, "$1"), without_content: true };
+  const found = await call("TimelineService/Get", request, signal).catch(seq ? ignoring(404) : undefined);
+  if (!found) throw new Error(`${head.timeline} ends at #${count(head.last_seq_id)}, and has no message id ${from}`);
+  return { from_seq_id: found.message!.seq_id };
 }
 
 /** Reads a page. A read before the first retained message is an error, so it moves up to there. */
 async function read(params: Params, head: Head, shown: boolean, signal: AbortSignal): Promise<ReadResponse> {
-  const start = await startOf(params, signal);
+  const start = await startOf(params, head, signal);
   if (start.from_seq_id && BigInt(start.from_seq_id) < BigInt(head.first_seq_id)) start.from_seq_id = head.first_seq_id;
   const request = { timeline: head.timeline, limit: pageSize, max_bytes: 256 << 10, without_content: !shown };
   // The page shows the log, which a backward read has only with digests or without content.
@@ -67,16 +76,16 @@ function Messages({ params, page, head, shown }: { params: Params; page: ReadRes
   );
 }
 
+const cursorFields = { read_at_least: { label: "Who has read up to SeqId", parse: seqText } };
+
 function Cursors({ timeline }: { timeline: string }) {
-  const [read_at_least, setLeast] = useState<string>();
-  const { token, buttons } = usePages(read_at_least);
-  const page = useLoad((signal) => call("TimelineService/ListCursors",
-    { timeline, read_at_least, page_size: pageSize, page_token: token }, signal), [read_at_least, token]);
+  const [{ values, round }, ask] = useState({ values: {} as Params, round: 0 });
+  const { token, buttons } = usePages(round);
+  const page = useAnswer(cursorFields, values, (signal, { read_at_least }) => call("TimelineService/ListCursors",
+    { timeline, read_at_least, page_size: pageSize, page_token: token }, signal), [round, token]);
   return (
     <Section title="Cursors">
-      <Form
-        fields={{ n: { label: "Who has read up to SeqId" } }} button="Ask" send={(v) => setLeast(v.n || undefined)}
-      />
+      <Form fields={cursorFields} button="Ask" send={(asked) => ask({ values: asked, round: round + 1 })} />
       <Show of={page}>
         {({ cursors }) => (
           <Table name="Cursors" rows={cursors} empty="Nobody." columns={{
@@ -161,8 +170,8 @@ export function Timeline({ params }: { params: Params }) {
     <>
       <Section title="Messages" tools={tools}>
         <Form
-          fields={{ from: { label: "From SeqId, time or message id", hint: "2026-12-24 18:00" } }} values={{ from }}
-          button="Go" send={(values) => go("timeline", { id: timeline, ...values })}
+          fields={{ from: { label: "From SeqId, time or message id", hint: '#7, 2026-12-24 18:00, or "id"' } }}
+          values={{ from }} button="Go" send={(values) => go("timeline", { id: timeline, ...values })}
         />
         <Show of={loaded}>{(data) => <Messages params={params} shown={shown} {...data} />}</Show>
       </Section>

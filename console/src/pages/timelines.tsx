@@ -28,13 +28,13 @@ function Count({ prefix }: { prefix?: string }) {
 }
 
 export function Timelines({ params: { prefix, by = "id" } }: { params: Params }) {
-  const [[counted, setCounted], [asked, setAsked]] = [useState<{ prefix?: string }>(), useState(0)];
+  const [counted, setCounted] = useState<{ prefix?: string }>();
   const { token, buttons } = usePages(prefix, by);
   const request = { prefix, order: orders.get(by), page_size: pageSize, page_token: token };
-  const page = useLoad((signal) => list(request, by !== "id", signal), [request, asked]);
+  const page = useLoad((signal) => list(request, by !== "id", signal), [request]);
   const total = counted && counted.prefix === prefix
     ? <Count key={prefix} prefix={prefix} /> : <button onClick={() => setCounted({ prefix })}>Count them</button>;
-  const sort = (name: string) => (name === by ? setAsked(asked + 1) : go("timelines", { prefix, by: name }));
+  const sort = (name: string) => go("timelines", { prefix, by: name === "id" ? "" : name });
   return (
     <>
       <Form

@@ -4,8 +4,9 @@ import { useContext } from "preact/hooks";
 import { Session, useVerb } from "../action.js";
 import type { AccessKind, Grant } from "../api.js";
 import { call } from "../client.js";
+import { verbsText } from "../fields.js";
 import { command } from "../format.js";
-import { useLoad } from "../load.js";
+import { useAnswer } from "../load.js";
 import { allows, byParticipation } from "../participation.js";
 import { go, type Params } from "../route.js";
 import { Badge, Form, Note, Section, Show, Table } from "../ui.js";
@@ -45,30 +46,45 @@ async function grantsOf(principal: string, signal: AbortSignal): Promise<Grant[]
   return lists.flat().map((record) => record.grant!);
 }
 
-function Answer({ principal, verb = "read", timeline = "" }: Params) {
+/** The nodes decide these by user, so Can does not have them. */
+const aboutUsers = ["sign-out", "erase-user"];
+
+const fields = {
+  principal: { label: "Can principal", hint: "you" },
+  verb: { label: "do verb", hint: "read", required: true, parse: verbsText },
+  timeline: { label: "on timeline", hint: "the whole cluster" },
+};
+
+function Answer({ params }: { params: Params }) {
   const [admin, { caller }] = [useVerb("admin"), useContext(Session)];
+  const { principal, timeline = "" } = params;
   const who = principal ?? caller.principal;
-  const answer = useLoad(async (signal) => {
+  const answer = useAnswer(fields, params, async (signal, { verb }) => {
+    const verbs = verb!.split(",");
+    const other = verbs.find((name) => aboutUsers.includes(name));
+    if (other) throw new Error(`${other} is about users, and not about timelines. The list of grants shows who has it`);
     const decision = await call("AccessService/Can", { principal, timeline }, signal);
-    return {
-      can: allows(decision, verb),
-      participation: byParticipation(decision, who, verb, timeline),
-      grants: admin && !who.startsWith("_") ? await grantsOf(who, signal) : undefined,
-    };
-  }, [principal, verb, timeline]);
+    return { verbs, decision, grants: admin && !who.startsWith("_") ? await grantsOf(who, signal) : undefined };
+  });
   return (
     <Show of={answer}>
-      {({ can, participation, grants }) => (
+      {({ verbs, decision, grants }) => (
         <>
-          <Note tone={can ? "good" : "warn"}>
-            {can ? "Yes" : "No"}: {who} {can ? "has" : "lacks"} {verb} on {timeline || "the cluster"}. {participation}
-          </Note>
+          {verbs.map((verb) => {
+            const can = allows(decision, verb);
+            return (
+              <Note tone={can ? "good" : "warn"}>
+                {can ? "Yes" : "No"}: {who} {can ? "has" : "lacks"} {verb} on {timeline || "the cluster"}.{" "}
+                {byParticipation(decision, who, verb, timeline)}
+              </Note>
+            );
+          })}
           {grants ? <Table
-            name="Reasons" rows={grants.filter((g) => bears(g, who, verb, timeline))} columns={grantColumns}
-            empty="No grant applies."
+            name="Reasons" rows={grants.filter((g) => verbs.some((verb) => bears(g, who, verb, timeline)))}
+            columns={grantColumns} empty="No grant applies."
           /> : <p class="soft">Only an admin sees the grants behind this.</p>}
           <p class="soft">Everything is denied unless a grant allows it. A grant that denies wins, even over admin.</p>
-          <pre>{command("can", verb, timeline || false, principal && `--principal=${principal}`)}</pre>
+          <pre>{command("can", verbs.join(), timeline || false, principal && `--principal=${principal}`)}</pre>
         </>
       )}
     </Show>
@@ -77,13 +93,7 @@ function Answer({ principal, verb = "read", timeline = "" }: Params) {
 
 export const Why = ({ params }: { params: Params }) => (
   <Section title="Who may do what, and why">
-    <Form
-      fields={{
-        principal: { label: "Can principal", hint: "you" }, verb: { label: "do verb", hint: "read", required: true },
-        timeline: { label: "on timeline", hint: "the whole cluster" },
-      }}
-      values={params} button="Ask" send={(values) => go("access", values)}
-    />
-    {params.verb && <Answer {...params} />}
+    <Form fields={fields} values={params} button="Ask" send={(values) => go("access", values)} />
+    {params.verb && <Answer params={params} />}
   </Section>
 );
