@@ -1,12 +1,9 @@
 // Signing in with the recipes of docs/reference/identity-providers.md, at mocks of the providers on loopback.
 
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
-import { once } from "node:events";
 import { readFile } from "node:fs/promises";
-import { createServer } from "node:http";
-import { text } from "node:stream/consumers";
 import { after, before, test } from "node:test";
+import { listen, startProvider } from "./provider.js";
 import { Tab } from "./tab.js";
 import { eventually, startBrowser, World } from "./world.js";
 
@@ -28,48 +25,12 @@ let browser;
 before(async () => (browser = await startBrowser()));
 after(() => browser?.close());
 
-async function listen(t, handler) {
-  const server = createServer(handler).listen(0, "127.0.0.1");
-  t.after(() => server.close().closeAllConnections());
-  await once(server, "listening");
-  return `http://127.0.0.1:${server.address().port}`;
-}
-
 /** Returns the flags of the console in a provider's recipe. */
 async function recipeOf(name) {
   const page = await readFile(new URL("../../docs/reference/identity-providers.md", import.meta.url), "utf8");
   const section = page.split(`\n### ${name}\n`)[1].split("\n#")[0];
   const lines = section.match(/^--.*/gm).join(" ");
   return Object.fromEntries([...lines.matchAll(/(--oidc-\S+) (\S+)/g)].map((flag) => flag.slice(1)));
-}
-
-/** Starts a provider, and returns the flags with its addresses in place of the real ones. */
-async function startProvider(t, { give, secondOrigin, withoutPage }, flags) {
-  let asked;
-  const handler = async (request, response) => {
-    const { pathname, searchParams } = new URL(request.url, issuer);
-    const send = (json) => response.writeHead(200, { "Access-Control-Allow-Origin": "*" }).end(JSON.stringify(json));
-    if (issuerOrigin + pathname === issuer.replace(/\/$/, "") + "/.well-known/openid-configuration") {
-      const endpoints = { authorization_endpoint: origin + "/authorize", token_endpoint: origin + "/token" };
-      return send({ issuer, ...(withoutPage ? {} : endpoints) });
-    }
-    if (pathname === "/authorize") {
-      asked = searchParams;
-      return response.writeHead(302, { Location: `${asked.get("redirect_uri")}?code=c&state=${asked.get("state")}` })
-        .end();
-    }
-    if (pathname !== "/token") return response.writeHead(404).end();
-    const form = new URLSearchParams(await text(request));
-    const challenge = createHash("sha256").update(form.get("code_verifier")).digest("base64url");
-    if (challenge !== asked.get("code_challenge") || form.get("client_id") !== "CONSOLE_ID") {
-      return send({ error: "invalid_grant" });
-    }
-    send({ access_token: give(asked, form), id_token: "for.the.console" });
-  };
-  const issuerOrigin = await listen(t, handler);
-  const origin = secondOrigin ? await listen(t, handler) : issuerOrigin;
-  const issuer = issuerOrigin + new URL(flags["--oidc-issuer"]).pathname;
-  return { ...flags, "--oidc-issuer": issuer, ...(flags["--oidc-origins"] && { "--oidc-origins": origin }) };
 }
 
 /** Opens a console in front of a node that refuses everybody, and presses the button for the provider. */

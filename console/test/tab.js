@@ -9,8 +9,8 @@ const sizes = { desktop: { width: 1280, height: 800 }, phone: { width: 390, heig
 
 export class Tab {
   /** Opens the console. An exception of the page, or a breach of its security policy, fails the test. */
-  static async open(t, browser, url, key) {
-    const context = await browser.newContext({ viewport: sizes.desktop, ignoreHTTPSErrors: true });
+  static async open(t, browser, url, key, options) {
+    const context = await browser.newContext({ viewport: sizes.desktop, ignoreHTTPSErrors: true, ...options });
     context.setDefaultTimeout(patience);
     const [tab, errors] = [new Tab(), []];
     context.on("weberror", (error) => errors.push(error.error().stack));

@@ -59,13 +59,22 @@ export class World {
     return lines;
   }
 
+  /** Returns the directory that the world works in, and removes when it stops. */
+  async directory() {
+    if (!this.dir) {
+      this.dir = await mkdtemp(join(tmpdir(), "tidemark-console-"));
+      this.#stops.push(() => rm(this.dir, { recursive: true }));
+    }
+    return this.dir;
+  }
+
   /** The arguments are more for `tidemark dev`, such as `--gateways=2`. */
   async start(...args) {
-    this.dir = await mkdtemp(join(tmpdir(), "tidemark-console-"));
-    this.#stops.push(() => rm(this.dir, { recursive: true }));
+    await this.directory();
     this.port = await ownPorts();
     const dev = ["dev", "--secure", `--data-dir=${this.dir}`, `--base-port=${this.port}`];
-    const rows = (await this.spawn([...dev, ...args], /^Ctrl-C/)).map((line) => line.split(/\s+/));
+    this.printed = await this.spawn([...dev, ...args], /^Ctrl-C/);
+    const rows = this.printed.map((line) => line.split(/\s+/));
     this.nodes = rows.filter(([name]) => /^n\d$/.test(name))
       .map(([name, address, url, , , pid]) => ({ name, address, url, pid: Number(pid) }));
     this.gateway = rows.find(([name]) => name === "g1")?.[1];
