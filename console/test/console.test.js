@@ -382,7 +382,7 @@ test("members are changed by keyboard", async (t) => {
   const tab = await open(t);
   const { keyboard } = tab.page;
   await tab.shows(/leads/);
-  for (const key of [...Array(14).fill("Shift+Tab"), "Enter"]) await keyboard.press(key);
+  for (const key of [...Array(15).fill("Shift+Tab"), "Enter"]) await keyboard.press(key);
   await tab.shows(/^Members.*survives/);
   for (const key of ["Tab", "Enter"]) await keyboard.press(key);
   await tab.shows(/tidemark member add NODE-ID/, "dialog");
