@@ -6,6 +6,7 @@ package console
 
 import (
 	"bytes"
+	"compress/gzip"
 	"crypto/sha256"
 	"embed"
 	"encoding/json"
@@ -16,6 +17,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"tidemark/docs"
@@ -139,9 +141,17 @@ func Redirect(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusTemporaryRedirect)
 }
 
-// file lets a browser keep the content, but has it ask each time: an upgrade changes it under the same name.
+// file lets a browser keep the content, but has it ask each time: an upgrade changes it under the same name. It
+// compresses the script, which is most of what a new tab loads.
 func file(name string, content []byte, policy string) http.Handler {
-	tag := fmt.Sprintf(`"%x"`, sha256.Sum256(content))
+	tag := fmt.Sprintf(`W/"%x"`, sha256.Sum256(content)) // weak, since both encodings have it
+	compressed := sync.OnceValue(func() []byte {
+		var buffer bytes.Buffer
+		w := gzip.NewWriter(&buffer)
+		_, _ = w.Write(content) // a buffer takes everything
+		_ = w.Close()
+		return buffer.Bytes()
+	})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
 		header.Set("Content-Security-Policy", policy)
@@ -149,6 +159,12 @@ func file(name string, content []byte, policy string) http.Handler {
 		header.Set("Referrer-Policy", "no-referrer")
 		header.Set("Cache-Control", "no-cache")
 		header.Set("ETag", tag)
-		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(content))
+		header.Set("Vary", "Accept-Encoding")
+		body := content
+		if strings.HasSuffix(name, ".js") && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+			header.Set("Content-Encoding", "gzip")
+			body = compressed()
+		}
+		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
 	})
 }
