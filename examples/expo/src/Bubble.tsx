@@ -1,6 +1,6 @@
-import { seqOf, textOf, userOf, type Marks, type Message, type Operation } from "@tidemark/device";
-import { useDevice } from "@tidemark/device/react";
-import { useState, type ReactElement } from "react";
+import { refusalOf, seqOf, textOf, userOf, type Marks, type Message, type Operation } from "@tidemark/device";
+import { useDevice, useStatus } from "@tidemark/device/react";
+import { useState, type ReactElement, type ReactNode } from "react";
 import { StyleSheet, Text, View } from "react-native";
 import { colors, Failure, Note, TextButton, tintOf } from "./ui";
 import { contentOf, dayOf, nameOf, timeOf } from "./words";
@@ -14,8 +14,8 @@ export interface Line {
   date: Date;
   state?: string;
   deleted?: boolean;
-  /** The operation, if it waits for the user. */
-  held?: Operation;
+  /** Is absent once the conversation has the message. */
+  operation?: Operation;
 }
 
 function progressOf(seq: number, others: Marks[]): string {
@@ -31,9 +31,9 @@ export function lineOfMessage(m: Message, user: string, others: Marks[]): Line {
 }
 
 export function lineOfOperation(operation: Operation): Line {
-  const line = { id: operation.id, text: textOf(operation), date: new Date(operation.clientTime) };
+  const line = { id: operation.id, text: textOf(operation), date: new Date(operation.clientTime), operation };
   if (!operation.reason) return { ...line, state: "Sending…" };
-  return { ...line, state: operation.state === "unknown" ? "Not confirmed" : "Not sent", held: operation };
+  return { ...line, state: operation.state === "unknown" ? "Not confirmed" : "Not sent" };
 }
 
 export function Bubble({ line, before }: { line: Line; before?: Line }): ReactElement {
@@ -49,19 +49,25 @@ export function Bubble({ line, before }: { line: Line; before?: Line }): ReactEl
         <Text selectable style={[styles.text, own && styles.light, line.deleted && styles.deleted]}>{line.text}</Text>
         <Text style={[styles.time, own && styles.light]}>{timeOf(date)}{line.state && ` · ${line.state}`}</Text>
       </View>
-      {line.held && <Choice operation={line.held} />}
+      {line.operation && <Choice operation={line.operation} />}
     </View>
   );
 }
 
-function Choice({ operation: { timeline, id } }: { operation: Operation }): ReactElement {
+/** Offers what the user can do about a message that has failed, or that waits for the network. */
+function Choice({ operation }: { operation: Operation }): ReactNode {
   const device = useDevice();
+  const { phase } = useStatus();
   const [error, setError] = useState<Error>();
+  const { timeline, id, reason } = operation;
+  const refusal = reason ? refusalOf(operation) : undefined;
+  if (!refusal && phase === "online") return null;
   return (
     <View style={styles.choice}>
       <Failure error={error} />
+      {refusal && <Note text={refusal.text} />}
       <TextButton label="Discard" onPress={() => device.discard(timeline, id).catch(setError)} />
-      <TextButton label="Retry" onPress={() => device.retry(timeline, id).catch(setError)} />
+      {refusal?.retry && <TextButton label="Retry" onPress={() => device.retry(timeline, id).catch(setError)} />}
     </View>
   );
 }

@@ -1,7 +1,7 @@
 import { useStatus } from "@tidemark/device/react";
 import type { ReactElement, ReactNode } from "react";
 import { Pressable, StyleSheet, Text, View } from "react-native";
-import { noticeOf } from "./words";
+import { noticeOf, sentenceOf } from "./words";
 
 export const colors = {
   accent: "#0b6b8a", ink: "#14232b", faint: "#5b6c76", line: "#dde5e9", paper: "#ffffff", ground: "#edf3f5",
@@ -54,7 +54,7 @@ export function Header({ title, subtitle, left, right }: HeaderProps): ReactElem
 export const Note = ({ text }: { text: string }): ReactElement => <Text style={styles.note}>{text}</Text>;
 
 export const Failure = ({ error }: { error?: Error }): ReactNode =>
-  error && <Text role="alert" style={[styles.note, { color: colors.danger }]}>{error.message}</Text>;
+  error && <Text role="alert" style={[styles.note, { color: colors.danger }]}>{sentenceOf(error)}</Text>;
 
 const styles = StyleSheet.create({
   avatar: { borderRadius: 99, alignItems: "center", justifyContent: "center" },

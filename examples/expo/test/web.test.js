@@ -149,7 +149,11 @@ describe("the web build", () => {
     await ann.context().setOffline(true);
     await sees(ann, "Waiting for network…");
     await say(ann, "On my way");
+    await say(ann, "Or not");
+    await ann.getByRole("button", { name: "Discard" }).nth(1).waitFor();
     await shoot(ann, "offline");
+    await ann.getByRole("button", { name: "Discard" }).nth(1).click();
+    await ann.getByText("Or not").waitFor({ state: "detached" });
     await ann.goto("about:blank");
     let reachable = false;
     await ann.routeWebSocket(/connect/, (socket) => (reachable ? socket.connectToServer() : socket.close()));

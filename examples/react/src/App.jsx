@@ -1,4 +1,4 @@
-import { openShared, textOf, userOf, webSocket } from "@tidemark/device";
+import { openShared, refusalOf, textOf, userOf, webSocket } from "@tidemark/device";
 import { DeviceProvider, useDevice, useOpenDevice, useStatus, useWindow } from "@tidemark/device/react";
 
 function connect(name) {
@@ -24,7 +24,7 @@ function Chat({ timeline }) {
       {window?.older && <button onClick={older}>Older messages</button>}
       <ul>
         {messages.map((m) => <li key={m.seq_id}>{userOf(m.sender)}: {textOf(m)}</li>)}
-        {pending.map((op) => <li key={op.id}>{textOf(op)} ({op.reason || op.state})</li>)}
+        {pending.map((op) => <li key={op.id}>{textOf(op)} ({op.reason ? refusalOf(op).text : op.state})</li>)}
       </ul>
       <form action={send}>
         <input name="text" aria-label="Message" required /> <button>Send</button>

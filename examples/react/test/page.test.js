@@ -111,7 +111,7 @@ test("the page leads to a working app", { timeout: 1_200_000 }, async (t) => {
   await t.test("a third user neither reads nor writes", async () => {
     const eve = await open(browser, "eve", errors);
     await send(eve, "Me too");
-    await shows(eve, "Me too (PERMISSION_DENIED)");
+    await shows(eve, "Me too (You are not allowed to do this here.)");
   });
   await t.test("the README of the package from git has no dead link", async () => {
     const installed = join(app, "node_modules/@tidemark/device");

@@ -26,6 +26,7 @@ device.status(({ phase }) => {
 document.querySelector("form")!.addEventListener("submit", async (event) => {
   event.preventDefault();
   const input = document.querySelector("input")!;
-  await device.send(conversation, { type: "text", payload: input.value });
-  input.value = "";
+  const payload = input.value;
+  await device.send(conversation, { type: "text", payload });
+  input.value = input.value.replace(payload, ""); // the user may have typed on
 });
