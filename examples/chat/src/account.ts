@@ -2,6 +2,7 @@ import { seqOf } from "@tidemark/device";
 import type { Device, Event, Operation, Status, Timeline, Unsubscribe } from "@tidemark/device";
 import type { Backend } from "./backend.js";
 import { Conversation } from "./conversation.js";
+import type { Drafts } from "./drafts.js";
 import { Live } from "./live.js";
 import { nameOf, service } from "./names.js";
 
@@ -31,7 +32,8 @@ export class Account {
   readonly #leaving = new Set<string>();
 
   constructor(
-    readonly principal: string, readonly device: Device, readonly backend: Backend, readonly changed: () => void,
+    readonly principal: string, readonly device: Device, readonly backend: Backend, readonly drafts: Drafts,
+    readonly changed: () => void,
   ) {
     this.user = nameOf(principal);
     this.live = new Live(device, changed);
@@ -91,12 +93,14 @@ export class Account {
   /** Takes a conversation that the user is no longer in off the device, with its messages. */
   forget(id: string): Promise<void> {
     if (id === this.openId) this.openId = "";
+    this.drafts.clear(id);
     return this.device.forget(id);
   }
 
   /** Deletes a conversation from all devices, with what has failed in it. Only a new message brings it back. */
   hide(id: string): Promise<void> {
     this.open("");
+    this.drafts.clear(id);
     for (const op of this.outbox) if (op.timeline === id && op.reason) void this.device.discard(id, op.id);
     return this.device.hide(id);
   }

@@ -3,12 +3,14 @@
 import type { Line } from "./lines.js";
 
 /** Returns the attributes of a reply to a message. */
-export const replyTo = ({ id, seq }: Line): Record<string, string> => ({ reply_to: id, reply_seq_id: String(seq) });
+export const replyTo = ({ id, seq }: Pick<Line, "id" | "seq">): Record<string, string> =>
+  ({ reply_to: id, reply_seq_id: String(seq) });
 
 const deviceId = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
-/** Returns the SeqId that a reply names, or 0. A device's reply without reply_seq_id has it in reply_to. */
-export function quotedSeq({ id, attributes: { reply_to, reply_seq_id } }: Line): number {
+/** Returns the SeqId that a line quotes, or 0. A device's reply without reply_seq_id has it in reply_to. */
+export function quotedSeq({ id, target, attributes: { reply_to, reply_seq_id } }: Line): number {
+  if (target) return target;
   const text = reply_seq_id || (deviceId.test(id) && reply_to) || "";
   return reply_to && /^[1-9]\d{0,14}$/.test(text) ? Number(text) : 0;
 }
@@ -16,7 +18,7 @@ export function quotedSeq({ id, attributes: { reply_to, reply_seq_id } }: Line):
 /** Finds the message that a reply answers. The id decides, because a restore may give a SeqId to another message. */
 export function originalOf(reply: Line, lines: Line[]): Line | undefined {
   const { reply_to, reply_seq_id } = reply.attributes;
-  const seq = !reply_seq_id && quotedSeq(reply);
+  const seq = reply.target || (!reply_seq_id && quotedSeq(reply));
   return lines.find((line) => (seq ? line.seq === seq : line.id === reply_to));
 }
 

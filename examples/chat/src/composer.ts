@@ -1,46 +1,38 @@
-import { mentionAll, threadTag } from "@tidemark/device";
+import { mentionAll, refusalOf, threadTag, type DeviceError, type Submission } from "@tidemark/device";
 import type { Account } from "./account.js";
-import { replyTo } from "./attributes.js";
+import { replyTo, summaryOf } from "./attributes.js";
 import { Completion } from "./completion.js";
 import type { Conversation } from "./conversation.js";
 import { find, setText } from "./dom.js";
+import type { Draft, Place, Sending } from "./drafts.js";
 import type { Line } from "./lines.js";
 import { mentionsIn } from "./mentions.js";
 
 const maxTags = 16;
-
-/** Draft is what the user is writing in one conversation, or in one of its threads. */
-interface Draft {
-  text: string;
-  /** The message that it replies to, or replaces. */
-  about?: { line: Line; edit: boolean };
-  /** Why it was not sent. */
-  refusal?: string;
-}
+const maxCharacters = 4000;
 
 /** Composer is where the user writes. */
 export class Composer {
+  readonly #form: HTMLFormElement;
   readonly #input: HTMLTextAreaElement;
   readonly #context: HTMLElement;
   readonly #refusal: HTMLElement;
   readonly #completion: Completion;
-  readonly #drafts = new Map<string, Draft>();
 
-  /** `onSend` precedes each new message. */
-  constructor(root: HTMLElement, readonly account: Account, readonly onSend: () => void) {
-    const form = find<HTMLFormElement>(root, ".composer");
-    this.#input = find(form, "textarea");
+  /** `lines` returns those on the screen. `onSend` precedes each new message. */
+  constructor(root: HTMLElement, readonly account: Account, readonly lines: () => Line[], readonly onSend: () => void) {
+    this.#form = find(root, ".composer");
+    this.#input = find(this.#form, "textarea");
     this.#context = find(root, ".context");
     this.#refusal = find(root, ".refusal");
-    this.#completion = new Completion(find(form, ".offers"), this.#input, account);
+    this.#completion = new Completion(find(this.#form, ".offers"), this.#input, account);
     find(this.#context, "button").onclick = () => this.#cancel();
-    form.onsubmit = (event) => {
+    this.#form.onsubmit = (event) => {
       event.preventDefault();
-      void this.#send();
+      this.#send();
     };
     this.#input.oninput = () => {
-      this.#drafts.set(this.#place, { about: this.#draft.about, text: this.#input.value });
-      setText(this.#refusal, "");
+      this.#set({ ...this.#draft, text: this.#input.value, copied: false, refusal: "" });
       account.device.setTyping(account.openId, !!this.#input.value).catch(() => {}); // a signal may be lost
     };
     this.#input.onkeydown = (event) => {
@@ -48,27 +40,39 @@ export class Composer {
       if (event.key === "Escape") this.#cancel();
       if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
       event.preventDefault();
-      form.requestSubmit();
+      this.#form.requestSubmit();
     };
+    for (const sending of account.drafts.sending) void this.#submit(sending); // a reload has interrupted these
   }
 
-  get #place(): string {
-    return `${this.account.current?.replies?.root ?? 0} ${this.account.openId}`;
+  get #place(): Place {
+    return [this.account.openId, this.account.current?.replies?.root ?? 0];
   }
 
-  /** The text of a message that has disappeared does not stay in a draft. */
   get #draft(): Draft {
-    const draft = this.#drafts.get(this.#place) ?? { text: "" };
-    const { about, text } = draft;
-    return about && this.account.current?.lacksText(about.line.seq) ? { text: about.edit ? "" : text } : draft;
+    return this.account.drafts.top(this.#place);
   }
 
-  reply(line: Line): void {
-    this.#set({ text: this.#draft.about?.edit ? "" : this.#draft.text, about: { line, edit: false } });
+  /** The message that the draft is about, if the screen has it. */
+  get #subject(): Line | undefined {
+    const { about } = this.#draft;
+    return this.lines().find((line) => line.id === about?.id);
   }
 
-  edit(line: Line): void {
-    this.#set({ text: line.text, about: { line, edit: true } });
+  reply({ id, seq, sender }: Line): void {
+    const about = { id, seq, sender, edit: false };
+    if (this.#draft.about?.edit) this.#cover({ text: "", about });
+    else this.#set({ ...this.#draft, about });
+  }
+
+  /** Edits a message, one that waits, or the text of a failed edit. */
+  edit({ id, seq, sender, text, tags, pending, target }: Line): void {
+    if (this.#draft.about?.edit && this.#draft.about.id === id) return;
+    const mentions = mentionsIn(text, this.account.current!);
+    const draft = { text, copied: true, tags: tags.filter((tag) => !mentions.includes(tag)) };
+    if (!target) return this.#cover({ ...draft, about: { id, seq, sender, edit: true } });
+    const about = refusalOf(pending!).cause === "gone" ? undefined : { id, seq: target, sender, edit: true };
+    this.#cover({ ...draft, about, copied: false, supersedes: id });
   }
 
   focus(): void {
@@ -76,56 +80,90 @@ export class Composer {
   }
 
   render(): void {
+    const c = this.account.current;
+    this.#releaseSubject();
     const { text, about, refusal = "" } = this.#draft;
     if (this.#input.value !== text) this.#input.value = text;
-    this.#input.placeholder = this.account.current?.replies ? "Reply in the thread" : "Write a message";
+    this.#form.hidden = !c?.writable && !text; // a user who was removed can still copy the text
+    this.#input.placeholder = c?.replies ? "Reply in the thread" : "Write a message";
     this.#completion.render();
     setText(this.#refusal, refusal);
     this.#context.hidden = !about;
-    find(this.#context, "p").textContent =
-      about ? `${about.edit ? "Editing" : "Replying to " + about.line.sender}: ${about.line.text}` : "";
+    const act = about?.edit ? "Editing" : `Replying to ${about?.sender}`;
+    setText(find(this.#context, "p"), !about ? "" : this.#subject ? `${act}: ${summaryOf(this.#subject)}` : act);
+  }
+
+  /** When a message disappears, a mere copy of its text goes too. What the user has typed becomes a plain draft. */
+  #releaseSubject(): void {
+    const { about, text, copied } = this.#draft;
+    const gone = about && (this.#subject?.recalled || (about.seq > 0 && this.account.current?.lacksText(about.seq)));
+    if (!gone) return;
+    this.account.drafts.replace(this.#place, { text: copied ? "" : text });
+    this.#releaseSubject();
   }
 
   #set(draft: Draft): void {
-    this.#drafts.set(this.#place, draft);
+    this.account.drafts.replace(this.#place, draft);
     this.render();
     this.focus();
   }
 
-  #cancel(): void {
-    this.#set({ text: this.#draft.about?.edit ? "" : this.#draft.text });
+  #cover(draft: Draft): void {
+    this.account.drafts.push(this.#place, draft);
+    this.render();
   }
 
-  async #send(): Promise<void> {
-    const { device, openId, current } = this.account;
-    const place = this.#place;
-    const draft = this.#draft;
+  #cancel(): void {
+    const { about, text, supersedes } = this.#draft;
+    this.#set({ text: about?.edit || supersedes ? "" : text });
+  }
+
+  #send(): void {
+    const { device, drafts, current: c } = this.account;
+    const [place, draft] = [this.#place, this.#draft];
     const { about } = draft;
     const payload = draft.text.trim();
-    if (!payload || !current) return;
-    const edited = about?.edit ? about.line : undefined;
-    const tags = tagsFor(payload, current, edited);
-    if (tags.length > maxTags) return this.#set({ ...draft, refusal: "That is too many mentions for one message." });
-    if (tags.includes(mentionAll) && !current.mayMentionAll && !edited?.tags.includes(mentionAll)) {
-      return this.#set({ ...draft, refusal: "Only moderators can mention @all here." });
-    }
-    const rest = edited ? {} : { type: "text", attributes: about && replyTo(about.line) };
-    const content = { ...rest, payload, tags };
+    if (!payload || !c) return;
+    const kept = draft.tags ?? (c.replies ? [threadTag(c.replies.root)] : []);
+    const tags = [...new Set([...kept, ...mentionsIn(payload, c)])];
+    const refusal = objection(c, payload, tags, about?.edit ? this.#subject : undefined);
+    if (refusal) return this.#set({ ...draft, refusal });
+    const target = this.#subject?.seq || about?.seq; // a message may have arrived during its edit
+    const act: Omit<Submission, "timeline"> = about?.edit
+      ? { kind: "edit", ...(target ? { target } : { targetId: about.id }) }
+      : { kind: "append", type: "text", attributes: about && replyTo(about) };
+    const sending = { place, draft, submission: device.prepare({ ...act, timeline: c.id, payload, tags }) };
+    drafts.keep(sending);
     this.#set({ text: "" });
-    if (!edited) this.onSend();
+    if (!about?.edit) this.onSend();
+    void this.#submit(sending);
+  }
+
+  /** The device sends a prepared submission once, however often it gets it. */
+  async #submit(sending: Sending): Promise<void> {
+    const { device, drafts, questions, changed } = this.account;
+    const { place, draft, submission } = sending;
     try {
-      const id = await (edited ? device.edit(openId, edited.seq, content) : device.send(openId, content));
-      if (!edited && payload.startsWith("/bot ")) this.account.questions.add(id);
+      const id = await device.submit(submission);
+      if (submission.kind === "append" && draft.text.trim().startsWith("/bot ")) questions.add(id);
+      if (draft.supersedes) void device.discard(submission.timeline, draft.supersedes);
     } catch (error) {
-      this.#drafts.set(place, { ...draft, refusal: (error as Error).message });
-      this.render();
+      if ((error as DeviceError).reason === "CLOSED") return; // the user has signed out
+      const { cause, text: refusal } = refusalOf(error as DeviceError);
+      const orphan = { text: draft.text, refusal: "That message cannot be edited. You can send this as a new one." };
+      drafts.push(place, submission.kind === "edit" && cause !== "storage" ? orphan : { ...draft, refusal });
+      changed();
     }
+    drafts.drop(sending);
   }
 }
 
-/** An edit keeps the tags that did not come from its text, such as that of its thread. */
-function tagsFor(text: string, c: Conversation, edited?: Line): string[] {
-  const replaced = mentionsIn(edited?.text ?? "", c);
-  const kept = edited?.tags.filter((tag) => !replaced.includes(tag)) ?? (c.replies ? [threadTag(c.replies.root)] : []);
-  return [...new Set([...kept, ...mentionsIn(text, c)])];
+/** Returns why a text cannot be sent, or "". */
+function objection(c: Conversation, text: string, tags: string[], edited?: Line): string {
+  const excess = [...text].length - maxCharacters;
+  if (!c.writable) return "You cannot write in this conversation.";
+  if (excess > 0) return `A message can have ${maxCharacters} characters. Shorten this one by ${excess}.`;
+  if (tags.length > maxTags) return "That is too many mentions for one message.";
+  const mentionsAll = tags.includes(mentionAll) && !edited?.tags.includes(mentionAll);
+  return mentionsAll && !c.mayMentionAll ? "Only moderators can mention @all here." : "";
 }

@@ -1,4 +1,5 @@
 /*! The bundle includes morphdom: Copyright (c) Patrick Steele-Idem, MIT license. */
+import { refusalOf } from "@tidemark/device";
 import morphdom from "morphdom";
 
 /** Child is the content of an element. A string is always text, never HTML. */
@@ -56,6 +57,11 @@ export function onButton(root: HTMLElement, handle: (data: DOMStringMap) => unkn
   });
 }
 
+/** Returns what the user reads of an error. The messages of the device layer are for developers. */
+export function sentenceOf({ reason, message }: { reason?: string; message: string }): string {
+  return reason && reason !== "SIGNED_OUT" ? refusalOf({ reason }).text : message; // backend.ts words that one
+}
+
 /** Runs an action of a form with its buttons disabled, and shows its error in the form. */
 export async function submit(form: HTMLFormElement, action: () => Promise<unknown>): Promise<void> {
   const buttons = form.querySelectorAll("button");
@@ -64,7 +70,7 @@ export async function submit(form: HTMLFormElement, action: () => Promise<unknow
     await action();
     find(form, ".error").textContent = "";
   } catch (error) {
-    find(form, ".error").textContent = (error as Error).message;
+    find(form, ".error").textContent = sentenceOf(error as Error);
   }
   buttons.forEach((button) => (button.disabled = false));
 }

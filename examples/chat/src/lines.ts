@@ -25,6 +25,8 @@ export interface Line {
   recalled?: boolean;
   /** The last operation of the outbox that is about it. */
   pending?: Operation;
+  /** It stands for a failed edit or recall of the message with this SeqId. */
+  target?: number;
 }
 
 const recalled = { recalled: true, text: "Message removed", attributes: {}, tags: [] };
@@ -40,10 +42,6 @@ const isReaction = (m: Message | Operation): boolean =>
 /** Reports whether a message has a line. One of the type "about" has only a title and members. */
 export const hasLine = (m: Message | Operation): boolean =>
   m.type !== "reaction" && m.type !== "about" && !isReaction(m);
-
-/** Reports whether the device has kept an operation back after a restore of the cluster, or of its own store. */
-export const awaitsUser = ({ reason }: Operation): boolean =>
-  reason === "PARTICIPANTS_CHANGED" || reason === "DIVERGED" || reason === "INHERITED";
 
 /** Returns the line of a message. */
 export function lineOf(m: Message): Line {
@@ -61,7 +59,8 @@ export function pendingLine(pending: Operation, user: string): Line {
     id: pending.id, seq: 0, sender: user, text: textOf(pending),
     time: new Date(pending.clientTime || pending.sinceMillis), attributes: pending.attributes, pending,
     tags: tagsOf(pending), root: threadOf(pending), edited: pending.kind === "edit",
-    ...(pending.kind === "recall" && recalled),
+    target: pending.reason === "DIVERGED" ? 0 : pending.target, // another message may have that SeqId now
+    ...(pending.kind === "recall" && { ...recalled, text: "Remove the message" }),
   };
 }
 
@@ -84,8 +83,8 @@ export function linesOf(window: Window | undefined, user: string): Line[] {
   for (const pending of window?.pending ?? []) {
     const appends = pending.kind === "append";
     const target = bySeq.get(pending.target);
-    // The user decides on what a restore has left in the outbox, and must see its text for that.
-    if (appends ? hasLine(pending) : awaitsUser(pending)) lines.push(pendingLine(pending, user));
+    // The user decides on a failed edit, and must see its text for that, however far up the message is.
+    if (appends ? hasLine(pending) : pending.reason) lines.push(pendingLine(pending, user));
     else if (target) target.pending = pending;
   }
   return lines;

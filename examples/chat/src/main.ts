@@ -75,6 +75,8 @@ onNotificationClick((device, conversation) => panes.get(device)?.show(conversati
 
 // What has arrived in a hidden tab is read when the user comes back.
 document.addEventListener("visibilitychange", () => panes.forEach((pane) => pane.changed()));
+// Another tab may have changed a draft.
+addEventListener("storage", () => panes.forEach((pane) => pane.changed()));
 
 // Any tab may sign a device out at any moment. What its pane has asked of it meanwhile is of no use to anybody.
 addEventListener("unhandledrejection", (event) => {

@@ -1,8 +1,8 @@
-import type { Operation, State } from "@tidemark/device";
+import { refusalOf, type Operation, type State } from "@tidemark/device";
 import { authorOf, filesOf, originalOf, summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, h, type Child } from "./dom.js";
-import { clockOf, dayOf, linesOf, type Line } from "./lines.js";
+import { clockOf, dayOf, hasLine, linesOf, type Line } from "./lines.js";
 import { linked } from "./links.js";
 import { highlighted, mentions } from "./mentions.js";
 import { emojis } from "./reactions.js";
@@ -14,13 +14,6 @@ const states: Record<State, string> = {
   sent: "Sent",
   unknown: "May have arrived; it will not arrive twice",
   rejected: "Not sent",
-};
-
-/** What the user is asked about an operation that the device holds back, by its reason. */
-const questions: Record<string, string> = {
-  PARTICIPANTS_CHANGED:
-    "The server was restored, and the members may have changed. Send this to those who are here now?",
-  INHERITED: "This device was restored from a backup, in which this was not yet sent. Send it now?",
 };
 
 /** Returns the items of the list of messages. Only the buttons of the line with the focus are stops of the Tab key. */
@@ -47,24 +40,24 @@ export function messageItems(c: Conversation, lines: Line[], focused?: string): 
     const sender = h("strong", { class: classes({ sender: true, unseen: own || !first || !c.isGroup }) },
       authorOf(line));
     const { reply_to, topic, forwarded_from } = line.attributes;
-    const original = reply_to ? originalOf(line, quotable) : undefined;
-    const quotes = !!reply_to && !(root && original?.seq === root);
+    const original = reply_to || line.target ? originalOf(line, quotable) : undefined;
+    const quotes = !!line.target || (!!reply_to && !(root && original?.seq === root));
     return [
       heading,
       line === unread && h("li", { class: "unread-from" }, "New messages"),
       h("li", { class: style, "data-key": line.id, "data-seq": line.seq, tabindex: -1 },
         h("div", { class: "bubble" },
           coloured(line.sender, sender),
-          topic ? detail(`Topic: ${topic}`) : quotes && quote(original, line.id === focused),
+          topic ? detail(`Topic: ${topic}`) : quotes && quote(line, original, line.id === focused),
           !!forwarded_from && detail(`Forwarded from ${forwarded_from}`),
           ...filesOf(line).map(detail),
           h("span", { class: "text" }, ...linked(line.text).flatMap((part) => highlighted(part, line))),
           h("time", {}, !recalled && (line.streamed ? "still writing · " : line.edited && "edited · "),
             clockOf(line.time)),
-          line.seq > 0 && !recalled && c.mayReact && actions(c, line, line.id === focused)),
+          !recalled && actions(c, line, line.id === focused)),
         !recalled && reactions(c, line, line.id === focused),
         !root && threadButton(c, line, line.id === focused),
-        pending ? state(pending) : own && endsRun && !line.root && !root && !c.timeline.left && receipt(c, line.seq)),
+        pending ? state(c, pending) : own && endsRun && !line.root && !root && !c.timeline.left && receipt(c, line.seq)),
       line.seq === root && h("li", { class: "divider" }, repliesInWords(replies)),
     ];
   });
@@ -87,16 +80,20 @@ function threadButton(c: Conversation, { id, root, summary }: Line, focused: boo
 const detail = (text: string): HTMLElement => h("span", { class: "detail" }, ...linked(text));
 
 /** A reply has only the id of its original. A copy of the text would outlive a recall. */
-function quote(original: Line | undefined, focused: boolean): HTMLElement {
+function quote({ target }: Line, original: Line | undefined, focused: boolean): HTMLElement {
   const link = original && { "data-quoted": original.seq, tabindex: !focused && -1 };
-  return h(link ? "button" : "span", { class: "quote", ...link }, h("span", { class: "unseen" }, "In reply to "),
+  return h(link ? "button" : "span", { class: "quote", ...link },
+    target ? "Instead of " : h("span", { class: "unseen" }, "In reply to "),
     original ? `${original.sender}: ${summaryOf(original)}` : "an earlier message");
 }
 
-function actions(c: Conversation, line: Line, focused: boolean): HTMLElement {
+function actions(c: Conversation, line: Line, focused: boolean): Child {
   const own = line.sender === c.account.user;
   const common = { "data-id": line.id, tabindex: !focused && -1 };
   const button = (name: string) => h("button", { ...common, "data-do": name }, name);
+  // A failed line has its buttons below it.
+  if (!line.seq) return !line.pending?.reason && h("div", { class: "actions" }, button("Edit"), button("Discard"));
+  if (!c.mayReact) return false;
   const offers = [...emojis].map(([emoji, name]) =>
     h("button", { ...common, class: "emoji", "data-do": "React", "data-emoji": emoji, "aria-label": name }, emoji));
   const more = h("button", { ...common, class: "emoji", "data-do": "Pick", "aria-label": "More reactions" }, "+");
@@ -117,16 +114,16 @@ function reactions(c: Conversation, line: Line, focused: boolean): Child {
     }, h("bdi", {}, key), ` ${count}`)));
 }
 
-function state({ id, state, reason, detail }: Operation): HTMLElement {
-  const button = (name: string, text = name) => !!reason && h("button", { "data-do": name, "data-id": id }, text);
-  const question = questions[reason];
-  if (question) return h("p", { class: "state" }, question, button("Retry", "Send"), button("Discard"));
-  if (reason === "DIVERGED") {
-    return h("p", { class: "state" }, "Not applied: the server has lost the message", button("Discard"));
-  }
-  // Only the backend's text is written for users.
-  const why = reason === "REFUSED" && detail ? `: ${detail}` : reason && ` (${reason})`;
-  return h("p", { class: "state" }, states[state], why, button("Retry"), button("Discard"));
+function state(c: Conversation, op: Operation): HTMLElement {
+  if (!op.reason) return h("p", { class: "state" }, states[op.state]);
+  const { cause, text, retry } = refusalOf(op, c.timeline);
+  const button = (name: string, label = name) => h("button", { "data-do": name, "data-id": op.id }, label);
+  // The device holds these back after a restore, and has not tried them.
+  const held = cause === "participants-changed" || cause === "inherited";
+  const editable = c.writable && !held && cause !== "lost" && op.kind !== "recall" && hasLine(op);
+  return h("p", { class: "state" }, !held && `${states[op.state]}. `, text,
+    retry && button("Retry", held ? "Send" : cause === "conflict" ? "Use this text" : "Retry"),
+    editable && button("Edit"), button("Discard"));
 }
 
 function receipt(c: Conversation, seq: number): HTMLElement {

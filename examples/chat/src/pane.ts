@@ -2,7 +2,8 @@ import { openShared, textOf, userOf, type Dialer, type Event, type Phase } from 
 import { Account } from "./account.js";
 import { Backend, signIn } from "./backend.js";
 import { showCreate, showMembers } from "./dialogs.js";
-import { copyOf, find, h, setText } from "./dom.js";
+import { copyOf, find, h, sentenceOf, setText } from "./dom.js";
+import { Drafts } from "./drafts.js";
 import { nameOf } from "./names.js";
 import { Notifications } from "./push.js";
 import { isCut, putSeat, removeSeat, setCut, type Seat } from "./roster.js";
@@ -18,17 +19,19 @@ export class Pane {
   readonly element = copyOf("device");
   /** It is missing until the store is open, and if that fails. */
   #parts?: { account: Account; sidebar: Sidebar; thread: Thread };
+  readonly #drafts: Drafts;
   #notifications?: Notifications;
   #cut = false;
   #frame = 0;
 
   constructor(readonly seat: Seat, dial: Dialer, readonly showBadge: () => void) {
+    this.#drafts = new Drafts(seat.device);
     const name = `${seat.user}’s ${seat.device.split("-")[0]}`;
     this.element.ariaLabel = this.#find("h2").textContent = name;
     const network = this.#find<HTMLInputElement>(".network");
     network.onchange = () => setCut(seat.device, !network.checked);
     this.#find(".sign-out").onclick = () => this.#signOut();
-    this.#open(dial).catch((error) => setText(this.#find(".trouble"), error.message));
+    this.#open(dial).catch((error) => setText(this.#find(".trouble"), sentenceOf(error)));
   }
 
   /** Follows the switches of the network and of notifications, which any tab may have moved. */
@@ -66,6 +69,7 @@ export class Pane {
   close(): void {
     this.element.remove();
     sessionStorage.removeItem(this.seat.device);
+    this.#drafts.clear();
     void this.#parts?.account.device.close();
   }
 
@@ -87,7 +91,7 @@ export class Pane {
       maxBehind: 1000, withoutPushes: true, dial, offline: this.#cut,
       onEvent: (event) => this.#take(event),
     });
-    const account = new Account(principal, device, backend, this.changed);
+    const account = new Account(principal, device, backend, this.#drafts, this.changed);
     const thread = new Thread(this.#find(".thread"), account);
     const sidebar = new Sidebar(this.#find(".side"), account, (...place) => thread.open(...place));
     this.#parts = { account, sidebar, thread };
@@ -109,7 +113,7 @@ export class Pane {
     // The chat works without them, so a backend that does not answer only leaves the button out.
     if (!(await notifications.arePossible().catch(() => false))) return;
     const [button, trouble] = [this.#find(".notify"), this.#find(".trouble")];
-    const report = (error: Error) => setText(trouble, error.message);
+    const report = (error: Error) => setText(trouble, sentenceOf(error));
     button.hidden = false;
     button.onclick = () => {
       setText(trouble, "");
@@ -147,7 +151,8 @@ export class Pane {
     const leaderless = phase === "online" && !status?.clusterAvailable;
     const state = phase === "online" && !status?.caughtUp ? "Updating…" : phases[phase] + waiting;
     setText(this.#find(".phase"), leaderless ? "Waiting for the cluster" : state);
-    if (phase === "failed" || phase === "stopped") setText(this.#find(".trouble"), status?.error?.message ?? "");
+    const ended = phase === "failed" || phase === "stopped";
+    if (ended && status?.error) setText(this.#find(".trouble"), sentenceOf(status.error));
     if (phase === "failed") return;
     for (const needsBackend of [".new", ".members"]) this.#find<HTMLButtonElement>(needsBackend).disabled = this.#cut;
     this.element.classList.toggle("open", !!current);
@@ -162,8 +167,8 @@ export class Pane {
 
   async #signOut(): Promise<void> {
     const account = this.#parts?.account;
-    const unsent = account?.outbox.length;
-    if (unsent && !confirm(`Sign out, and lose what this device has not sent (${unsent})?`)) return;
+    const unsent = account?.outbox.length || !this.#drafts.isEmpty;
+    if (unsent && !confirm("Sign out, and lose the drafts and messages that this device has not sent?")) return;
     const { user, device, credentials } = this.seat;
     if (this.#notifications?.on) await this.#notifications.turnOff().catch(console.warn);
     // Disconnecting reports the last read marks, which the cluster would refuse afterwards.

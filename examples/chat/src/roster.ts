@@ -22,7 +22,8 @@ export const seats = (): Seat[] => JSON.parse(localStorage.getItem(key) ?? "[]")
 
 /** Calls a function now, and after each change in any tab. */
 export function observeSeats(changed: () => void): void {
-  addEventListener("storage", (observer = changed));
+  observer = changed;
+  addEventListener("storage", (event) => (event.key ?? key) === key && changed());
   changed();
 }
 

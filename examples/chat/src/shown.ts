@@ -28,12 +28,12 @@ export function firstUnread(c: Conversation, lines: Line[]): Line | undefined {
  */
 function strayReplies({ window, withReplies, account }: Conversation, main: Line[]): Line[] {
   const replies = linesOf(window && withReplies, account.user).filter((line) => line.root);
-  const seqs = new Set(main.map((line) => line.seq));
+  const ids = new Set(main.map((line) => line.id));
   const roots = new Set(main.filter((line) => !line.notice).map((line) => line.seq));
   const newest = new Map(replies.filter((line) => line.seq).map((line) => [line.root, line]));
   const stands = (line: Line): boolean => newest.get(line.root) === line && !roots.has(line.root);
   // The two windows do not change at the same moment, so both may have a reply that was just recalled.
-  return replies.filter((line) => !line.seq || ((line.pending?.reason || stands(line)) && !seqs.has(line.seq)));
+  return replies.filter((line) => (!line.seq || stands(line)) && !ids.has(line.id));
 }
 
 function refusedReactions({ id, account }: Conversation): Line[] {

@@ -3,7 +3,7 @@ import type { Account } from "./account.js";
 import { summaryOf } from "./attributes.js";
 import type { Conversation } from "./conversation.js";
 import { classes, coloured, copyOf, find, h, onButton, setText, update, type Child } from "./dom.js";
-import { awaitsUser, blocked, hasLine, lineOf, momentOf } from "./lines.js";
+import { blocked, hasLine, lineOf, momentOf } from "./lines.js";
 import { nameOf } from "./names.js";
 import { ServerSearch } from "./search.js";
 
@@ -66,10 +66,9 @@ export class Sidebar {
     const covered = !pendingNewest && newestBlocked && c.isGroup;
     const last = m && hasLine(m) ? { ...lineOf(m), ...(covered && blocked) } : undefined;
     const sender = last?.sender === this.account.user ? "You: " : c.isGroup ? `${last?.sender}: ` : "";
-    const asks = this.account.outbox.some((op) => op.timeline === c.id && awaitsUser(op));
     const none = c.lifetime ? "No messages" : "No messages yet";
-    const newest = asks ? "Not sent: open to decide" : last ? sender + summaryOf(last) : none;
-    const preview = c.timeline.left ? "You are no longer a member" : newest;
+    const newest = c.timeline.left ? "You are no longer a member" : last ? sender + summaryOf(last) : none;
+    const { failed } = c.timeline;
     const current = c.id === this.account.openId && "true";
     return h("li", { "data-key": c.id },
       h("button", { class: "row", "data-conversation": c.id, "aria-current": current },
@@ -77,7 +76,7 @@ export class Sidebar {
         h("span", { class: "flags" },
           c.lifetime > 0 && copyOf("timed"), c.timeline.muted && copyOf("muted"), c.timeline.pinned && copyOf("pinned")),
         h("span", { class: "last" },
-          h("span", { class: "preview" }, preview),
+          h("span", { class: classes({ preview: true, unsent: failed }) }, failed ? "Not sent: open to decide" : newest),
           !!c.timeline.unreadMentions && h("span", { class: "at", role: "img", "aria-label": "mentions you" }, "@"),
           badgeOf([c]))),
       ...threadRows(c));

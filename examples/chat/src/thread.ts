@@ -23,7 +23,7 @@ export class Thread {
   #lines: Line[] = [];
 
   constructor(readonly root: HTMLElement, readonly account: Account) {
-    this.#composer = new Composer(root, account, () => this.#navigation.follow());
+    this.#composer = new Composer(root, account, () => this.#lines, () => this.#navigation.follow());
     this.#navigation = new Navigation(root, account, () => this.#focusEnd());
     this.#scroll = find(root, ".scroll");
     this.#list = find(root, ".messages");
@@ -66,7 +66,6 @@ export class Thread {
     find(root, ".members").hidden = !c.isGroup || left;
     find(root, ".mute").hidden = left;
     find(root, ".options").hidden = left;
-    find(root, ".composer").hidden = !c.writable;
     find(root, ".gone").hidden = !left;
     setText(find(root, ".gone p"), left ? "You were removed from this group, or left it on another device." : "");
     find(root, ".blocked").hidden = !c.blocked || left;

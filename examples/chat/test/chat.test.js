@@ -249,10 +249,10 @@ test("two devices of a user share marks and settings, and a refused edit is show
   await laptop.shows(".state", "Sent");
   await mobile.setNetwork(true);
   await eventually(() => laptop.button("Mute").getAttribute("aria-pressed"), "true");
-  await mobile.shows(".failed .state button", "Retry", "Discard");
-  await mobile.has("Message removed");
+  await mobile.shows(".failed .state button", "Edit", "Discard");
+  await mobile.shows(".message .text", "Message removed", "final");
   await mobile.button("Discard").click();
-  await mobile.shows(".failed");
+  await mobile.has("Message removed");
   const unread = () => laptop.row("Dual boot").locator(".badge").allTextContents();
   const histo = await script("histo");
   const { id } = (await histo.api("open-groups", {})).find(({ title }) => title === "Dual boot");

@@ -111,7 +111,8 @@ test("levels, blocks, and deleting after a removal", async (t) => {
     await checkAccessibility(page);
     await mobile.button("Unblock").click();
     await laptop.has("Buy now");
-    await ned.button("Retry").click();
+    await ned.message("Hello again").getByRole("button", { name: "Edit" }).click();
+    await ned.input.press("Enter");
     await mobile.has("Hello", "Hello again");
   });
 
@@ -126,4 +127,23 @@ test("levels, blocks, and deleting after a removal", async (t) => {
     await laptop.button("Delete from all my devices").click();
     for (const pane of [laptop, mobile]) await pane.row("Club").waitFor({ state: "detached" });
   });
+});
+
+test("a chat that was deleted offline stays deleted, and its waiting message is sent", async (t) => {
+  const page = await visit(t);
+  const [oda, pim] = await group(page, "Others", "oda", "pim");
+  await oda.create("pim");
+  await oda.send("hello");
+  await pim.open("oda");
+  await pim.has("hello");
+  await oda.setNetwork(false);
+  await oda.send("goodbye");
+  await oda.shows(".waiting .text", "goodbye");
+  await oda.choose("Clear and hide until the next message");
+  await oda.setNetwork(true);
+  await pim.has("hello", "goodbye");
+  await pim.open("Others");
+  await pim.send("afterwards");
+  await oda.row("Others").getByText("pim: afterwards").waitFor();
+  assert.equal(await oda.row("pim").count(), 0);
 });

@@ -107,7 +107,7 @@ test("a device that was offline learns of its removal, and sends nothing", async
   await hal.shows(".presence", "1 member");
   await ida.setNetwork(true);
   await ida.shows(".gone p", removed);
-  await ida.shows(".failed .state button", "Retry", "Discard");
+  await ida.shows(".failed .state button", "Discard");
   await hal.send("alone");
   await hal.has("alone");
   await ida.button("Delete from this device").click();

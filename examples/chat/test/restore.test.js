@@ -7,7 +7,7 @@ import { cluster, group, useChat, visit } from "./visit.js";
 useChat("--nodes", "1");
 
 const unsent = '.message[data-seq="0"] .state';
-const question = "The server was restored, and the members may have changed. Send this to those who are here now?";
+const question = "The server was restored, and the members may have changed.";
 
 test("a message that may reach other members waits until its user decides", async (t) => {
   const page = await visit(t);
@@ -57,7 +57,7 @@ test("what an old copy of the browser's profile had yet to send waits until its 
   await copy.shows(".phase", "Offline · 2 to send");
   await copy.setNetwork(true);
   await copy.row("Drafts").getByText("Not sent: open to decide").click();
-  const offer = "This device was restored from a backup, in which this was not yet sent. Send it now?SendDiscard";
+  const offer = "This device was restored from a backup, in which this was not yet sent.SendDiscard";
   await copy.shows(unsent, offer, offer);
   await copy.message("regretted").getByRole("button", { name: "Discard" }).click();
   await copy.message("meant").getByRole("button", { name: "Send", exact: true }).click();

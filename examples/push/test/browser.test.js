@@ -58,7 +58,7 @@ async function leave(page) {
 test("a refused message and a refused edit show the backend's reason", async (t) => {
   const page = await visit(t);
   const [ann, bob] = await group(page, "House rules", "ann", "bob");
-  const refused = "Not sent: Links are not allowed here.RetryDiscard";
+  const refused = "Not sent. Links are not allowed here.RetryEditDiscard";
   await ann.send("cheap pills at https://pills.example");
   await ann.send("sorry, that was my cat");
   await bob.has("sorry, that was my cat");
@@ -71,7 +71,8 @@ test("a refused message and a refused edit show the backend's reason", async (t)
   await ann.act("sorry, that was my cat", "Edit");
   await ann.send("see https://pills.example");
   await ann.shows(".failed .state", refused);
-  for (const pane of [ann, bob]) await pane.has("sorry, that was my cat");
+  await ann.shows(".message .text", "sorry, that was my cat", "see https://pills.example");
+  await bob.has("sorry, that was my cat");
 });
 
 test("a message to a user with no open page reaches the push service, and reading withdraws it", async (t) => {
