@@ -71,3 +71,12 @@ func TestAStoreWithCopiesOfAConversationDropsThem(t *testing.T) {
 	w.storesText("text-m1", false)
 	w.displays(w.observe("room/1", View{Count: 9}), "[2]")
 }
+
+func TestAStoreWithRegretsOpensWhole(t *testing.T) {
+	w := openFixture("store-with-regrets")
+	w.restart()
+	w.shows("badge=0 rows=[] outbox=[typo]")
+	op, c := w.Outbox()[0], w.ledger.Timelines[group]
+	w.require(op.EditID == "to-fixed" && string(op.Payload) == "fixed", "the outbox has %+v", op)
+	w.require(len(c.Withdrawn) == 1 && c.Withdrawn[0] == "regret", "%v are withdrawn", c.Withdrawn)
+}

@@ -144,6 +144,17 @@ var regretStories = map[string]func(*world){
 		w.amend(group, "taken", "mine")
 		w.holds("bob's", "mine MESSAGE_ID_CONFLICT")
 	},
+	"regrets-outlast-a-restart": func(w *world) {
+		w.version2 = true
+		w.withBob()
+		w.queue("typo", "regret")
+		w.loseAnswers()
+		w.amend(group, "typo", "fixed")
+		w.do(input{Do: "discard", Timeline: group, ID: "regret"})
+		w.at(0, "hide")
+		w.restart()
+		w.holds("fixed -")
+	},
 	"a-discard-spares-a-later-submission": func(w *world) {
 		w.withBob()
 		w.queue("again")

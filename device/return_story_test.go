@@ -1,6 +1,8 @@
 package device
 
 import (
+	"slices"
+
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -76,7 +78,43 @@ func (w *world) rejoinForAReply() {
 	w.post(group, "bob", "thread/2", "@alice")
 }
 
+// returnsAfter has the user act offline on a group with two unread messages. Bob writes nine more, and the user is
+// added to another conversation, so the sync is repeated. The count must jump from one value to another. That
+// happens with the first answer if the store has the messages between the marks, and else before the repeat has ended.
+func returnsAfter(act func(*world), stored bool, from, to uint64) func(*world) {
+	return func(w *world) {
+		w.away(100)
+		w.write(group, "bob", 2)
+		w.settle()
+		w.disconnect()
+		act(w)
+		w.queue("mine")
+		w.write(group, "bob", 9)
+		w.join("conv/d", "writer", 1)
+		w.write("conv/d", "bob", 3)
+		counts, early := []uint64{w.screen().row(group).Unread}, uint64(0)
+		w.afterStep = func() {
+			row := w.screen().row(group)
+			if counts = slices.Compact(append(counts, row.Unread)); row.Complete == 3 || (!stored && w.link.AwaitsSync()) {
+				early = row.Unread
+			}
+		}
+		w.connect()
+		w.until(func() bool { return w.Progress().CaughtUp })
+		w.settle()
+		w.require(slices.Equal(counts, []uint64{from, to}), "the count was %v", counts)
+		w.require(early == to, "the count was %d for too long", early)
+	}
+}
+
 var returnStories = map[string]func(*world){
+	"a-return-counts-beside-an-unsent-mark":   returnsAfter(func(w *world) { w.at(3, "mark_read") }, true, 0, 9),
+	"a-return-counts-beside-an-unsent-rewind": returnsAfter(func(w *world) { w.at(1, "mark_unread") }, true, 3, 12),
+	"a-return-counts-beside-an-unsent-clear":  returnsAfter(func(w *world) { w.at(0, "clear") }, false, 0, 9),
+	"a-return-counts-beside-a-mark-past-the-store": returnsAfter(func(w *world) {
+		w.at(3, "mark_read")
+		w.at(0, "evict")
+	}, false, 0, 9),
 	"a-return-takes-the-state-first": func(w *world) {
 		w.away(0)
 		w.write(second, "bob", 2)

@@ -19,6 +19,7 @@ var invariants = []func(*world, *moment){
 	(*world).checkOutbox, (*world).checkStateFirst, (*world).checkNoNeedlessWait, (*world).checkTimerStaysOn,
 	(*world).checkInOneList, (*world).checkRows, (*world).checkPendingShows, (*world).checkIntentions,
 	(*world).checkSentIsDone, (*world).checkEffect, (*world).checkMerge, (*world).checkHeadIsKept,
+	(*world).checkCountJumps,
 }
 
 // screen is what an app gets from its observers of the list, the totals and the outbox.
@@ -74,6 +75,8 @@ type moment struct {
 type judging struct {
 	// began has the state of each conversation when the connection began, while the cluster has not changed it.
 	began map[string]beginning
+	// backlogs has the dialogs of that moment, whatever the user has marked since.
+	backlogs map[string]*pb.Dialog
 	// lasting has the ids of the messages for which the app itself has turned the timer off.
 	lasting []string
 	// afterStep is nil, or a further check of each step.
@@ -108,12 +111,13 @@ func (m *model) stampOf(id string) stamp {
 
 // noteBeginning precedes a connection. A new device has no older state, and after a restore the cluster has none.
 func (w *world) noteBeginning() {
-	w.began = map[string]beginning{}
+	w.began, w.backlogs = map[string]beginning{}, nil
 	inbox := w.ledger.Timelines[myInbox]
 	if inbox == nil || inbox.Frozen() || w.ledger.Account.History != record.FormatHistory(w.cluster.history()) {
 		return
 	}
 	dialogs := w.cluster.dialogs()
+	w.backlogs = maps.Clone(dialogs)
 	for id, l := range w.cluster.logs {
 		switch t := w.ledger.Timelines[id]; {
 		case t != nil && t.Threads.Partial: // a wrong clock may have taken replies from the count
@@ -169,6 +173,34 @@ func (w *world) checkStateFirst(m *moment) {
 	}
 }
 
+// checkCountJumps checks that a count which rises has all of the backlog at once, and does not follow its arrival.
+// checkStateFirst has the upper bound.
+func (w *world) checkCountJumps(m *moment) {
+	for id, began := range w.backlogs {
+		t, l, d := w.ledger.Timelines[id], w.cluster.log(id), w.dialog(id)
+		if d == nil || d.Rewinds > began.Rewinds || d.FirstSeqId != began.FirstSeqId ||
+			l.lifetime+l.timer != "" || t != nil && t.Doubt != NoDoubt {
+			delete(w.backlogs, id)
+			continue
+		}
+		before, after := m.before.row(id), m.after.row(id)
+		if m.in.Do != "receive" || after.Unread <= before.Unread || t.Complete > began.LastSeqId {
+			continue
+		}
+		var least, recalled uint64
+		for _, e := range l.visible() {
+			switch {
+			case e.SeqId > began.LastSeqId:
+			case e.SeqId >= max(t.Read+1, t.First()) && l.isUnread(e):
+				least++
+			case e.SeqId > began.ReadSeqId && e.SeqId <= t.Read && e.GetRevision().GetRedacted():
+				recalled++ // the device takes it from the cluster's count, until it hears of the recall
+			}
+		}
+		w.require(after.Unread+recalled >= least, "count creeps: %s, of %d", describeTimeline(t.Timeline), least)
+	}
+}
+
 // hasSettings reports whether a timeline has the settings and the timer of a dialog, and the device the user's blocks.
 func (w *world) hasSettings(t Timeline, d *pb.Dialog) bool {
 	blocks := w.blocks.HasUnsent() || slices.Equal(w.Blocks(), w.cluster.blocks)
@@ -215,9 +247,16 @@ func (w *world) checkTimerStaysOn(m *moment) {
 	}
 }
 
-// comeBack has the device miss much, and then take the frames one by one. The link may break on the way.
+// comeBack has the device act offline and miss much, and then take the frames one by one. The link may break on the
+// way.
 func (d *dice) comeBack() {
 	d.disconnect()
+	for i, id := range modelTimelines { // it draws no number, so that the seeds of TestRareScripts keep their scripts
+		if t := d.ledger.Timelines[id]; t != nil && (d.ids+i)%2 == 0 {
+			do := []string{"mark_read", "mark_read", "mark_main_read", "mark_unread", "clear"}[d.ids%5]
+			d.do(input{Do: do, Timeline: id, Last: t.Complete})
+		}
+	}
 	for range 5 + d.IntN(20) {
 		if id, _ := d.somewhere(); d.IntN(3) == 0 && !d.cluster.upgrading && d.cluster.dialogs()[id] != nil {
 			d.cluster.updateDialogs(&pb.DialogUpdate{Timeline: id, Muted: new(d.IntN(2) == 0)})

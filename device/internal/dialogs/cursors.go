@@ -60,18 +60,24 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	t.Stale = t.Overtaken || last < t.Complete || behind && !t.Unackable ||
 		t.Unseen && ds.link.Previews > 0
 	if ds.marks.Take(t, c.GetReadSeqId(), floor); t.Stale {
+		ds.ledger.Estimate(t, mainLineOf(t, c), max(c.GetReadSeqId()+1, floor), last)
 		return
 	}
 	ds.takeCounts(t, c)
 }
 
-// takeCounts takes those of a cursor that is as new as the device's state.
-func (ds *Dialogs) takeCounts(t *ledger.Timeline, c *pb.Cursor) {
-	// A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
-	t.SetTally(record.Tally{
+// mainLineOf returns the counts of a cursor without the replies in collapsed threads. A cursor does not say how many
+// those are. If that has changed since the last sync, another one follows.
+func mainLineOf(t *ledger.Timeline, c *pb.Cursor) record.Tally {
+	return record.Tally{
 		Unread:   record.Minus(c.GetUnread(), t.Threads.Unread),
 		Mentions: record.Minus(c.GetUnreadMentions(), t.Threads.Mentions), NextMention: c.GetNextMentionSeqId(),
-	})
+	}
+}
+
+// takeCounts takes those of a cursor that is as new as the device's state.
+func (ds *Dialogs) takeCounts(t *ledger.Timeline, c *pb.Cursor) {
+	t.SetTally(mainLineOf(t, c))
 	if t.CollapsedThreads {
 		t.Threads.NextMention = c.GetNextMentionSeqId()
 	}

@@ -96,7 +96,7 @@ func (ds *Dialogs) takeEnd(token string) {
 		ds.probes = ds.probes || ds.ledger.Config.MaxBehind > 0 && ds.isMany(behind)
 		l.HasState = true
 	}
-	if !ds.repeats {
+	if l.Paged = true; !ds.repeats {
 		ds.endSync(token)
 		return
 	}

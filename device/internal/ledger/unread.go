@@ -49,9 +49,9 @@ func (t *Timeline) SetTally(c record.Tally) {
 	}
 }
 
-// tallied returns a tally with one more entry.
-func (l *Ledger) tallied(t *Timeline, c record.Tally, m *pb.Message) record.Tally {
-	if m.GetSeqId() > t.Read && l.Counts(m) && !t.IsCollapsed(m) {
+// tallied returns a tally with one more entry, under a read mark.
+func (l *Ledger) tallied(t *Timeline, c record.Tally, m *pb.Message, read uint64) record.Tally {
+	if m.GetSeqId() > read && l.Counts(m) && !t.IsCollapsed(m) {
 		c.Unread++
 		if l.Mentions(m) {
 			c.Mentions++
@@ -70,13 +70,44 @@ func (l *Ledger) mayChangeMentions(t *Timeline, entry *pb.Message) bool {
 // Count counts the entry at Complete.
 func (l *Ledger) Count(t *Timeline, m *pb.Message) {
 	switch seq := m.GetSeqId(); {
+	case seq == t.Counted && t.Stale: // the store can now replace an Estimate
+		t.Uncounted = true
 	case seq <= t.Counted || l.IsFeed(t.ID):
 	case seq != t.Counted+1 || m.GetRevises().GetRedacted() && !plantedUnreadRedacted() || l.mayChangeMentions(t, m):
 		t.Uncounted = true
 	default:
-		t.SetTally(l.tallied(t, t.tally(), m))
+		t.SetTally(l.tallied(t, t.tally(), m, t.Read))
 		t.Counted = seq
 	}
+}
+
+// Estimate takes the cluster's count of the SeqIds from first to last, which has other marks than the device. It
+// corrects the count by the stored messages between the marks. If the store lacks those, the present count stays until
+// the cluster answers again. Either way, a backlog does not raise the count message by message.
+func (l *Ledger) Estimate(t *Timeline, c record.Tally, first, last uint64) {
+	if last <= max(t.Counted, t.Complete) {
+		return
+	}
+	t.Counted = last
+	own := max(t.Read+1, t.First())
+	between := record.Span(min(first, own), max(first, own)-1)
+	if !t.Knows(between) {
+		return
+	}
+	var part record.Tally
+	for _, m := range l.Read(t, between) {
+		part = l.tallied(t, part, m, 0)
+	}
+	if own < first {
+		c.Unread, c.Mentions = c.Unread+part.Unread, c.Mentions+part.Mentions
+		c.NextMention = cmp.Or(part.NextMention, c.NextMention)
+	} else {
+		c.Unread, c.Mentions = record.Minus(c.Unread, part.Unread), record.Minus(c.Mentions, part.Mentions)
+	}
+	if c.NextMention < own {
+		c.NextMention = t.tally().NextMention
+	}
+	t.SetTally(c)
 }
 
 // Discount takes a message out of the counts. Unlike Recount, it needs none of the other unread messages.
@@ -88,7 +119,7 @@ func (l *Ledger) Discount(t *Timeline, m *pb.Message) {
 	if m.GetSeqId() > t.Counted {
 		return
 	}
-	c, one := t.tally(), l.tallied(t, record.Tally{}, m)
+	c, one := t.tally(), l.tallied(t, record.Tally{}, m, t.Read)
 	c.Unread, c.Mentions = record.Minus(c.Unread, one.Unread), record.Minus(c.Mentions, one.Mentions)
 	t.SetTally(c)
 }
@@ -126,7 +157,7 @@ func (l *Ledger) CountStored(t *Timeline, upTo uint64) (c StoredTally, ok bool) 
 	}
 	for _, m := range l.Read(t, candidates) {
 		before := c.Unread
-		c.Tally = l.tallied(t, c.Tally, m)
+		c.Tally = l.tallied(t, c.Tally, m, t.Read)
 		c.Unsure = c.Unsure || l.Account.Terms && c.Unread > before && record.TagsOf(m).Thread != 0
 	}
 	return c, true

@@ -20,7 +20,7 @@ func MayHaveApplied(p *pb.Problem) bool {
 // DoubtOutcome asks for another sync if such a change may have been applied in spite of a failure. p may be nil.
 func (l *Link) DoubtOutcome(p *pb.Problem) {
 	if MayHaveApplied(p) {
-		l.Compared = false
+		l.Compared, l.Paged = false, false
 		l.Resync()
 	}
 }

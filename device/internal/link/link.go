@@ -64,10 +64,10 @@ type Link struct {
 	Ahead    map[string]*pb.Dialog
 	// Listed says that the list was asked for, and Changed asks for another sync.
 	Listed, Changed bool
-	// Compared says that a sync has ended since the outcome of a change was last left open. attempting has the
-	// timelines whose Attempted is in flight.
-	Compared   bool
-	attempting []string
+	// Compared says that a sync has ended since the outcome of a change was last left open. Paged says that its last
+	// page has come, even if the sync is repeated. attempting has the timelines whose Attempted is in flight.
+	Compared, Paged bool
+	attempting      []string
 	// Grants counts the changes of the user's grants.
 	Grants int
 	// Previews bounds those of a count. With 0, a count has none.

@@ -71,9 +71,11 @@ func (m *Marks) MarkMainRead(id string, seq uint64) {
 	}
 }
 
-// HoldsRead reports whether the user's marks wait for a sync. It tells if another device has moved them back.
+// HoldsRead reports whether the user's marks wait for a sync. It tells if another device has moved them back. A mark
+// that rises need not wait for a repeat of the sync, unless its own conversation has a join or a removal.
 func (m *Marks) HoldsRead(t *ledger.Timeline) bool {
-	return t.HasUnsentMarks() && m.link.AwaitsSync()
+	_, ahead := m.link.Ahead[t.ID]
+	return t.HasUnsentMarks() && m.link.AwaitsSync() && (!m.link.Paged || t.Rewound || ahead)
 }
 
 // readMarks returns the marks that the cluster lacks for everything and for the main line, or 0.

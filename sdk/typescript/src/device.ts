@@ -5,20 +5,19 @@ import { unlessRefused, type DeviceError } from "./errors.js";
 import type { Interval } from "./intervals.js";
 import { LifeCycle } from "./lifecycle.js";
 import { Throttle } from "./live/typing.js";
-import type { Content, Options, Submission, SyncOptions } from "./options.js";
+import { attributesOf, type Content, type Options, type Submission, type SyncOptions } from "./options.js";
 import { randomId } from "./platform.js";
 import { Runtime } from "./runtime.js";
 import {
   checkContent, checkInterval, checkOptions, checkSubmission, checkSyncOptions, checkUpdate, checkView, checkWatch,
 } from "./shapes.js";
 import { sync } from "./sync.js";
-import { reactionIn, tagsAttribute } from "./tags.js";
 import type { Thread } from "./thread.js";
 import {
   silentAttribute, type DialogUpdate, type NotificationLevel, type Operation, Priority, type Stats, type Timeline,
   type Usage, type View, type Window,
 } from "./timeline.js";
-import { check, checkSeq, checkSignal, checkTags, checkText, checkTimeline } from "./validate.js";
+import { check, checkSeq, checkSignal, checkText, checkTimeline } from "./validate.js";
 import type { Totals } from "./views.js";
 import type { DeviceFrame, GatewayFrame, Message, SearchRequest, SearchResponse } from "./wire.js";
 
@@ -492,14 +491,4 @@ export class Device {
   logout(): Promise<void> {
     return this.#engine.run("logout");
   }
-}
-
-function attributesOf({ kind, attributes, silent, tags }: Submission): Record<string, string> {
-  const distinct = [...new Set(tags)];
-  checkTags("tags", distinct);
-  const all: Record<string, string> = { ...attributes };
-  if (silent || reactionIn(distinct[0])) all[silentAttribute] ??= "";
-  if (tags) all[tagsAttribute] = distinct.join("\n");
-  if (tags?.length === 0 && kind !== "edit") delete all[tagsAttribute];
-  return all;
 }

@@ -1,6 +1,8 @@
 import type { Store } from "./store.js";
-import type { Config, Event, Kind } from "./timeline.js";
+import { reactionIn, tagsAttribute } from "./tags.js";
+import { silentAttribute, type Config, type Event, type Kind } from "./timeline.js";
 import type { Dialer } from "./transport.js";
+import { checkTags } from "./validate.js";
 
 /** Options are what a Device is made of. */
 export interface Options extends Config {
@@ -74,4 +76,15 @@ export interface Submission extends Content {
   clientTime?: string;
   /** Has an edit or a recall rejected with REVISION_CONFLICT unless it is the revision of the message. */
   expectedRevision?: number;
+}
+
+/** Returns the attributes of a submission, with its silence and its tags. */
+export function attributesOf({ kind, attributes, silent, tags }: Submission): Record<string, string> {
+  const distinct = [...new Set(tags)];
+  checkTags("tags", distinct);
+  const all: Record<string, string> = { ...attributes };
+  if (silent || reactionIn(distinct[0])) all[silentAttribute] ??= "";
+  if (tags) all[tagsAttribute] = distinct.join("\n");
+  if (tags?.length === 0 && kind !== "edit") delete all[tagsAttribute];
+  return all;
 }

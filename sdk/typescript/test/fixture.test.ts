@@ -84,3 +84,10 @@ test("a store whose inbox has the content of a conversation's messages drops it"
   await player.play({ at: 0, do: "restart" });
   assert.deepEqual([await texts("inbox/alice"), await texts("room/1")], [0, 1]);
 });
+
+test("a store with an amended, a discarded and a cleared message opens whole", async () => {
+  const player = await (await playerOf("store-with-regrets")).open();
+  assert.equal(player.shows(), "badge=0 rows=[] outbox=[typo]");
+  assert.equal(player.replica.outbox()[0]!.editId, "to-fixed");
+  assert.deepEqual(player.replica.timeline("conv/a")!.withdrawn, ["regret"]);
+});

@@ -4,7 +4,7 @@ import { Doubt, firstOf, timerOf } from "../../timeline.js";
 import type { Cursor, DialogThreads, ListCursorsRequest, Problem } from "../../wire.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { askedOf, frozen, hasContent, mayMissRecalls, noRefusals, suspect, type Tracked } from "../ledger/tracked.js";
-import { countStored, noReplies, setTally } from "../ledger/unread.js";
+import { countStored, estimate, noReplies, setTally } from "../ledger/unread.js";
 import { outdateMarks } from "../ledger/viewing.js";
 import { maxCursors, type Link } from "../link/link.js";
 import type { Marks } from "../marks/marks.js";
@@ -96,11 +96,13 @@ export class Cursors {
     t.stale = t.overtaken || last < t.complete || (behind && !t.unackable);
     t.stale ||= t.unseen && this.#previews > 0;
     await this.marks.takeMarks(t, read, floor);
-    if (t.stale) return;
     // A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
     const unread = Math.max(0, num(c.unread) - (t.threads?.unread ?? 0));
     const unreadMentions = Math.max(0, num(c.unread_mentions) - (t.threads?.unreadMentions ?? 0)) || undefined;
     const nextMention = num(c.next_mention_seq_id);
+    if (t.stale) {
+      return estimate(this.ledger, t, { unread, unreadMentions, nextMention }, Math.max(read + 1, floor), last);
+    }
     const [stored, unsure] = await countStored(this.ledger, t, last);
     t.threads &&= { ...t.threads, nextMention };
     const comparable = stored && !(unsure && stored.unread >= unread);

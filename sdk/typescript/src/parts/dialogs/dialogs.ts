@@ -218,6 +218,7 @@ export class Dialogs {
       this.#listing.probes ||= maySkip(this.ledger, this.#inbox) && this.#isMany(behind);
       this.link.hasState = true;
     }
+    this.link.paged = true;
     if (!this.#listing.repeats) return this.#endSync(token);
     this.#listing.repeats = this.link.listed = this.#inbox.probed = false;
     this.#listing.probes = this.#listing.inboxAsked = true;

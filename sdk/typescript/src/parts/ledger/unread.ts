@@ -35,8 +35,8 @@ export function setTally(t: Tracked, tally: Tally): void {
   else Object.assign(t, tally);
 }
 
-function add(ledger: Ledger, t: Tracked, to: Tally, m: Message): void {
-  if (seqOf(m) <= t.read || !counts(ledger, m) || isCollapsed(t, m)) return;
+function add(ledger: Ledger, t: Tracked, to: Tally, m: Message, read = t.read): void {
+  if (seqOf(m) <= read || !counts(ledger, m) || isCollapsed(t, m)) return;
   to.unread++;
   if (!countsAsMention(ledger, m)) return;
   to.unreadMentions = (to.unreadMentions ?? 0) + 1;
@@ -51,6 +51,7 @@ function mayChangeMentions(ledger: Ledger, t: Tracked, { revises, attributes }: 
 /** Counts the entry at complete. */
 export function count(ledger: Ledger, t: Tracked, m: Message): void {
   const seq = seqOf(m);
+  if (seq === t.counted && t.stale) t.uncounted = true; // the store can now replace an estimate
   if (seq <= t.counted || ledger.isFeed(t.id)) return;
   if (seq !== t.counted + 1 || m.revises?.redacted || mayChangeMentions(ledger, t, m)) {
     t.uncounted = true;
@@ -59,6 +60,26 @@ export function count(ledger: Ledger, t: Tracked, m: Message): void {
   t.mainLine &&= { ...t.mainLine };
   add(ledger, t, t.mainLine ?? t, m);
   t.counted = seq;
+}
+
+/**
+ * Takes the cluster's count of the SeqIds from first to last, which has other marks than the device. It corrects the
+ * count by the stored messages between the marks. If the store lacks those, the present count stays until the cluster
+ * answers again. Either way, a backlog does not raise the count message by message.
+ */
+export async function estimate(ledger: Ledger, t: Tracked, c: Tally, first: number, last: number): Promise<void> {
+  if (last <= Math.max(t.counted, t.complete)) return;
+  t.counted = last;
+  const own = Math.max(t.read + 1, firstOf(t));
+  const between = span(Math.min(first, own), Math.max(first, own) - 1);
+  if (!knows(t, between.first, between.last)) return;
+  const [part, sign] = [{ ...noTally }, own < first ? 1 : -1];
+  for (const m of await ledger.read(t, between)) add(ledger, t, part, m, 0);
+  const unread = Math.max(0, c.unread + sign * part.unread);
+  const unreadMentions = Math.max(0, (c.unreadMentions ?? 0) + sign * (part.unreadMentions ?? 0)) || undefined;
+  const next = (own < first && part.nextMention) || (c.nextMention ?? 0);
+  const nextMention = next < own ? (t.mainLine ?? t).nextMention : next;
+  setTally(t, { unread, unreadMentions, nextMention: unreadMentions && nextMention });
 }
 
 /** Takes a message out of the counts. Unlike recount, it needs none of the other unread messages. */

@@ -48,6 +48,8 @@ export class Link {
   changed = false;
   /** A sync has ended since the outcome of a change was last left open. */
   compared = false;
+  /** Its last page has come, even if the sync is repeated. */
+  paged = false;
   /** The timelines whose `attempted` is in flight. */
   private attempting: string[] = [];
   /** A write was answered with the version of the participants, so their hash may be asked for. */
@@ -93,7 +95,7 @@ export class Link {
   /** Asks for another sync if such a change may have been applied in spite of a failure. */
   doubtOutcome(p?: Problem): void {
     if (!mayHaveApplied(p)) return;
-    this.compared = false;
+    this.compared = this.paged = false;
     this.resync();
   }
 

@@ -76,7 +76,9 @@ export class Marks {
 
   /** Reports whether the user's marks wait for a sync. It tells if another device has moved them back. */
   holdsRead(t: Tracked): boolean {
-    return hasUnsentMarks(t) && this.link.awaitsSync();
+    // A mark that rises need not wait for a repeat of the sync, unless its own conversation has a join or a removal.
+    return hasUnsentMarks(t) && this.link.awaitsSync() &&
+      (!this.link.paged || !!t.rewound || this.link.ahead.has(t.id));
   }
 
   /** Returns the read marks that the cluster lacks, which are now due to be sent. */
