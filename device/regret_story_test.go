@@ -180,6 +180,19 @@ var regretStories = map[string]func(*world){
 		w.settle()
 		w.reads("texts=[text-m1] pending=[]")
 	},
+	"a-deleted-chat-returns-with-a-message-that-was-given-up": func(w *world) {
+		w.configure(func(s *script) { s.MaxAgeMillis = 3000 })
+		w.withBob("hello")
+		w.disconnect()
+		w.queue("bye")
+		w.at(0, "hide")
+		w.pass(3000)
+		w.restart()
+		w.previews("bye")
+		w.do(input{Do: "retry", Timeline: group, ID: "bye"})
+		w.settle()
+		w.reads("texts=[bye] pending=[]")
+	},
 	"a-clear-covers-only-what-the-user-has-seen": func(w *world) {
 		w.withBob("hello")
 		w.disconnect()

@@ -158,6 +158,9 @@ func (o *Outbox) Retry(timeline, id string) {
 	if op.Reason == Conflict {
 		op.ExpectedRevision = o.knownRevision(op)
 	}
+	if t := o.ledger.Timelines[timeline]; slices.Contains(t.ClearedIDs, id) { // the user has seen it again
+		o.ledger.Change(timeline).ClearedIDs = record.Without(t.ClearedIDs, id)
+	}
 	op.Restored = false
 	delete(o.found, op)
 	o.revive(op)
@@ -252,9 +255,6 @@ func (o *Outbox) requeue(op *record.Operation) {
 
 // end stops the sending of an operation. It is Rejected only if it was certainly not applied.
 func (o *Outbox) end(op *record.Operation, reason string) {
-	if t := o.ledger.Timelines[op.Timeline]; IsCleared(&t.Timeline, op) { // only the user gives a text up
-		o.ledger.Change(t.ID).ClearedIDs = record.Without(t.ClearedIDs, op.ID)
-	}
 	if op.Reason = reason; op.Maybe {
 		o.setState(op, record.Unknown)
 	} else {

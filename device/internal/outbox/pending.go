@@ -48,9 +48,10 @@ func (o *Outbox) PendingNewest(t *record.Timeline, ops []*record.Operation) *pb.
 	return m
 }
 
-// IsCleared reports whether the user has cleared a timeline while an operation waited. No screen shows it then.
+// IsCleared reports whether the user has cleared a timeline while an operation waited. No screen shows it unless it
+// fails, because only the user gives a text up.
 func IsCleared(t *record.Timeline, op *record.Operation) bool {
-	return slices.Contains(t.ClearedIDs, op.ID)
+	return op.Reason == "" && slices.Contains(t.ClearedIDs, op.ID)
 }
 
 // Waiting returns the ids of a timeline's messages that are on their way.

@@ -1,26 +1,26 @@
 var M=class extends Error{constructor(t,i,r){super(i,r);this.reason=t;this.name="DeviceError"}},nt=class extends M{constructor(e="\
 the user is signed out"){super("SIGNED_OUT",e)}};function Y(s,e){return s instanceof M?s:new M(e,String(s),{cause:s})}var ke=()=>new M(
 "CLOSED","the device is closed"),z=(s="the device is not connected")=>new M("OFFLINE",s);function ot(s){let{reason:e,message:t}=Y(
-s,"STORE");return{reason:e,message:t}}var Ks=(s={})=>new M(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function xt(s){
-throw s}function Zi(s,e=xt){try{return s()}catch(t){return e(Y(t,"INVALID_ARGUMENT")),()=>{}}}var Js={};function pe(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
+s,"STORE");return{reason:e,message:t}}var zs=(s={})=>new M(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function xt(s){
+throw s}function Xi(s,e=xt){try{return s()}catch(t){return e(Y(t,"INVALID_ARGUMENT")),()=>{}}}var Ks={};function pe(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
 "";throw new M("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function ed(s,e,t){if(s?.byteLength===e)return new Uint8Array(
-s);throw new M("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Qs(s){return Js.randomBytes?
-ed(Js.randomBytes(s),s,"randomBytes"):(pe(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
-to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function ni(){let s=Qs(16);return s[6]=s[6]&15|64,s[8]=s[8]&
+s);throw new M("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Js(s){return Ks.randomBytes?
+ed(Ks.randomBytes(s),s,"randomBytes"):(pe(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
+to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function ni(){let s=Js(16);return s[6]=s[6]&15|64,s[8]=s[8]&
 63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function oi(s){
-if(Js.sha256)return ed(await Js.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
+if(Ks.sha256)return ed(await Ks.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=pe(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await t.digest("SHA-256",s))}async function td(){for(let s of["TextEncoder","atob","btoa"])pe(
-globalThis[s],s,"add a polyfill");Qs(1),await oi(new Uint8Array(1))}var vu,id,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function xe(s){let e="";
-for(let t of typeof s=="string"?te(s):s)e+=String.fromCharCode(t);return btoa(e)}function es(s=""){let e=atob(s),t=new Uint8Array(
+globalThis[s],s,"add a polyfill");Js(1),await oi(new Uint8Array(1))}var vu,id,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function xe(s){let e="";
+for(let t of typeof s=="string"?te(s):s)e+=String.fromCharCode(t);return btoa(e)}function Zi(s=""){let e=atob(s),t=new Uint8Array(
 e.length);for(let i=0;i<t.length;i++)t[i]=e.charCodeAt(i);return t}function Bt(s){return s.length/4*3-(s.endsWith("==")?
-2:s.endsWith("=")?1:0)}var Ys=s=>es(s.payload),Tt=s=>(id??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
-id.decode(Ys(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),C=(s="")=>s.split("#",1)[0]||s;function at(s){let[e="",t=""]=/\.(\d+)/.
+2:s.endsWith("=")?1:0)}var Qs=s=>Zi(s.payload),Tt=s=>(id??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
+id.decode(Qs(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),C=(s="")=>s.split("#",1)[0]||s;function at(s){let[e="",t=""]=/\.(\d+)/.
 exec(s)??[];return BigInt(Date.parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var D=s=>s?Date.parse(
 s):0;function W(s,e){for(let t=0,i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(
-t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",ts=16,_t="@all",is=s=>"@"+s,ce=s=>"thread/"+s,sd=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>sd(
+t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,sd=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>sd(
 /^thread\/([1-9]\d*)$/.exec(s)?.[1]);function ai(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=sd(
-t);return r&&te(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Eo(s){if(s.length>ts||new Set(s).size<s.length)
+t);return r&&te(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Eo(s){if(s.length>es||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||te(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Te(e))return"mus\
 t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!ai(e)||s.length>1))return"must have a reaction alone, with \
@@ -29,9 +29,9 @@ return e?e.split(`
 `):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Lo(e?di(s.attributes,e):s.attributes);
 return t.length===0||Eo(t)?[]:t}function di(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Ue]:i.join(`
-`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),Io=(s,e)=>ue(s).some(t=>t===_t||t===is(e));var x={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},ss="tidemark.lifetime",Xs=100*365*86400,rd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
-s)<=Xs?Number(s):0;function ge(s){return 1e3*rd(s.attributes?.[ss])}var ci=s=>rd(s.attributes?.["tidemark.timer"]),j=s=>Math.
-max(s.floor,(s.expired??0)+1),Zs=s=>!/^(inbox\/|settings\/|_)/.test(s),nd=["newest","attributes","role","left","joinedMi\
+`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),Io=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var x={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,rd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+s)<=Ys?Number(s):0;function ge(s){return 1e3*rd(s.attributes?.[is])}var ci=s=>rd(s.attributes?.["tidemark.timer"]),j=s=>Math.
+max(s.floor,(s.expired??0)+1),Xs=s=>!/^(inbox\/|settings\/|_)/.test(s),nd=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
 "lostAfterMillis","bytes","pruned","muted","mutedUntilMillis","pinned","markedUnread","dialogAttributes","dialog","unsen\
 t","attempted","unreadMentions","nextMention","unsentTags","selections","expired","expiredMillis","collapsedThreads","un\
@@ -40,23 +40,23 @@ readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsen
 tReactions","reactionKeys","reactionsPerUser","quietRun","conversation","clearedIds","withdrawn"],he="tidemark.silent";function _e(s,e=0){
 return{id:s,priority:k.Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,
 counted:e,stale:!1,consumed:e,activityMillis:0,doubt:x.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Me="OUTDATED",qo=s=>!!s.reason&&!s.adrift,
-Mt=s=>s.kind==="append"&&!(he in s.attributes),rs=s=>s.maybe||s.state==="sending"||s.state==="sent",ui=s=>s.kind==="edit"&&
-!s.target&&!!s.targetId,hi=(s,e)=>!!s.clearedIds?.includes(e.id),Oe=s=>!s.reason&&(s.state==="queued"||s.state==="unknow\
-n"),Qe=s=>s.kind==="append"||s.kind==="edit",mi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
-test(e),s,"must be valid Unicode"),v(te(e).length<=t,s,`must have at most ${t} bytes`)}function ns(s,e,t){v(/^\P{Cc}+$/u.
-test(e),s,"must not be empty, or contain control characters"),Ne(s,e,t)}var Xe=s=>ns("timeline",s,320),od=s=>/^[^\p{Cc}\p{Cs}]+$/u.
+Mt=s=>s.kind==="append"&&!(he in s.attributes),ss=s=>s.maybe||s.state==="sending"||s.state==="sent",ui=s=>s.kind==="edit"&&
+!s.target&&!!s.targetId,Zs=(s,e)=>!e.reason&&!!s.clearedIds?.includes(e.id),Oe=s=>!s.reason&&(s.state==="queued"||s.state===
+"unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",hi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
+test(e),s,"must be valid Unicode"),v(te(e).length<=t,s,`must have at most ${t} bytes`)}function rs(s,e,t){v(/^\P{Cc}+$/u.
+test(e),s,"must not be empty, or contain control characters"),Ne(s,e,t)}var Xe=s=>rs("timeline",s,320),od=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&te(s).length<=320,jo=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
-s));function X(s,e){v(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}function os(s){ns("use\
+s));function X(s,e){v(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}function ns(s){rs("use\
 r",s,255),v(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function ad({user:s,device:e,
-maxBehind:t=0,maxStoreBytes:i=0}){os(s),ns("device",e,64),ns("user#device",`${s}#${e}`,255),X("maxBehind",t),X("maxStore\
+maxBehind:t=0,maxStoreBytes:i=0}){ns(s),rs("device",e,64),rs("user#device",`${s}#${e}`,255),X("maxBehind",t),X("maxStore\
 Bytes",i)}function dd(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
-Xe(i),ns("message_id",t,255),Ne("type",n??"",255),v(Bt(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
+Xe(i),rs("message_id",t,255),Ne("type",n??"",255),v(Bt(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let F of[...c,c.join("")])Ne("attributes",F,4096);v(a?.[""]===void 0,"attributes","must not ha\
 ve an empty key"),Wt("tags",Lo(a));let h=e==="append"&&a?.[he]!==void 0;v(h||!H(s),"tags","has a reaction, which must be\
  a silent append"),v(!d||jo(d),"client_time","must be in RFC 3339"),X("target",r);let p=e==="edit"||e==="recall",y=p?r>0||
 ui(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave without a target, or edit or recall with on\
 e");let T=s.timerSeconds??0;v(T!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
-erSeconds",T),v(T<=Xs,"timerSeconds","must be at most "+Xs),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
+erSeconds",T),v(T<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
 replace||e==="edit"&&!s.merge,"replace","goes with an edit only, and not with merge"),l!==void 0&&(v(p,"expectedRevision",
 "goes with an edit or a recall only"),X("expectedRevision",l))}function Wt(s,e){let t=Eo(e);v(!t,s,t??"")}function ld(s,e,t){
 Xe(s),Ne("type",e,255),v(Bt(t)<=16384,"payload","must have at most 16 KiB")}var cd={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
@@ -125,7 +125,7 @@ v(typeof a=="string",n,`is no field of ${s}`),o!==null&&tr(`${s}.${n}`,a,o)}else
 e.split("|").includes(i));v(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&Ne(s,i,Fo)}}function No(s){
 let e=Uo("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)v(!/^(hello|frames|report|history|after)$/.test(
 t),t,"is the device's to send");tr("request","DeviceFrame",s),v(e.filter(t=>!/^(id$|accept)/.test(t)).length===1,"reques\
-t","must have exactly one call"),v(te(JSON.stringify(s)).length<=Fo,"request","must have less than 512 KiB of JSON")}var fi={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Be="a",ir="b",sr=s=>"t"+s,Ze=(s,e)=>`m${s}${nr(e)}`,Ot=(s,e)=>`s${s}${nr(e)}`,rr=(s,e)=>`i${s}${nr(e)}`,ds=s=>"p"+
+t","must have exactly one call"),v(te(JSON.stringify(s)).length<=Fo,"request","must have less than 512 KiB of JSON")}var mi={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Be="a",ir="b",sr=s=>"t"+s,Ze=(s,e)=>`m${s}${nr(e)}`,Ot=(s,e)=>`s${s}${nr(e)}`,rr=(s,e)=>`i${s}${nr(e)}`,as=s=>"p"+
 s,Bo=s=>"o"+nr(s),nr=s=>s.toString(16).padStart(16,"0");async function ne(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw St(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function St(s,e){return new M("CORRUPT","the local store is damaged: "+s,{
@@ -133,14 +133,14 @@ cause:e})}var or=()=>new M("NEWER","the local store was written by a newer versi
 s,Be,Be),n=r??{layout:t.length,reader:e,history:""},o=()=>({deletes:[],puts:new Map([[Be,JSON.stringify(n)]])});if(r||await s.
 commit(o()),i?C(n.reader)!==C(e):n.reader!==e)throw new M("OTHER_ACCOUNT","the local store belongs to another account: "+
 n.reader);if(!(n.layout>=0&&n.layout<=t.length))throw or();for(let a of t.slice(n.layout)){n.layout++;let d=o();await a(
-s,d),await s.commit(d)}return n}var pi=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),as=class{#e=new Map;#t=[];async scan(e,t){
+s,d),await s.commit(d)}return n}var fi=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),os=class{#e=new Map;#t=[];async scan(e,t){
 return this.#t.slice(this.#i(e),this.#i(t+"\0")).map(i=>[i,this.#e.get(i)])}async commit(e){for(let[t,i]of e.deletes){let r=this.#i(
 t);for(let n of this.#t.splice(r,this.#i(i+"\0")-r))this.#e.delete(n)}for(let[t,i]of e.puts)this.#e.has(t)||this.#t.splice(
 this.#i(t),0,t),this.#e.set(t,i)}#i(e){let t=0;for(let i=this.#t.length;t<i;){let r=t+i>>>1;this.#t[r]<e?t=r+1:i=r}return t}},
 ar=s=>`${s?.cluster_id??""}/${s?.epoch??0}`;function dr({history:s}){let[,e,t]=/^(.+)\/(\d+)$/s.exec(s)??[];return e?{cluster_id:e,
-epoch:Number(t)}:void 0}var gi=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
+epoch:Number(t)}:void 0}var pi=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
 i,r=k.Background]=t;r===k.Background?this.#t.delete(i):this.#t.set(i,r)}repeat(e){let t=[...this.#t].map(i=>e.run("follo\
-wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var xu=()=>new M("SUSPENDED","the device is suspended"),bi=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}#e=new Set;#t=new Map;#i=new gi;#s;#n=fi;#r=!1;#o;#a=!1;#d=!1;#l;get clockOffset(){
+wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var xu=()=>new M("SUSPENDED","the device is suspended"),gi=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}#e=new Set;#t=new Map;#i=new pi;#s;#n=mi;#r=!1;#o;#a=!1;#d=!1;#l;get clockOffset(){
 return(this.#s??this.#n).clockOffset}get#c(){return this.#n.suspended?xu():ke()}async run(e,...t){for(;this.#l;)await this.#l;
 if(e==="logout"){if(this.#a||!this.#s)return this.#g(()=>this.#f());this.#d=!0}if(this.#s){let i=await this.#s.run(e,...t);
 return this.#i.note(e,t),i}if(e!=="setOnline"||!this.#n.suspended)throw this.#c;this.#o=!!t[0]}observe(e,t,i){let r={query:e,
@@ -155,7 +155,7 @@ async i=>{throw await this.#u(!1),i});this.#s=t,e===t.offline&&t.run("setOnline"
 forEach((i,r)=>t.consume(r,i));for(let i of this.#e)this.#p(i,xt)})}async#h(e){let{phase:t,error:i}=this.#s?.status??this.#n;
 if(this.#d)throw ke();if(t==="failed")throw await this.#u(e),new M(i.reason,i.message)}async#u(e){e===this.#a&&(this.#a=
 !0,await(e?this.store?.reacquire?.():this.store?.release?.()),this.#a=!e)}async#f(){if(await this.#u(!0),this.#s)return this.#s.
-run("logout");await(this.store?pi(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#v({phase:"\
+run("logout");await(this.store?fi(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#v({phase:"\
 failed",error:ot(ke()),suspended:!1})}#v(e){this.#n={...this.#n,...e};for(let t of this.#e)this.#p(t)}#p(e,t){let i=this.#s,
 {query:r,refused:n=t}=e,o=d=>{this.#s===i&&this.#e.has(e)&&e.observer(d)},a=d=>{this.#s===i&&queueMicrotask(()=>this.#e.
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#c);r.of==="status"&&queueMicrotask(
@@ -168,7 +168,7 @@ t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e
 stop(e,i)}},cr=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+fd)&&this.reset(r);if(!t)return this.#e.
 delete(e)?Ho:void 0;if(!(i<(this.#e.get(e)??-1/0)+md))return this.#e.set(e,i),Wo}reset(e){this.#e.delete(e)}};function pd({kind:s,attributes:e,silent:t,tags:i}){let r=[...new Set(i)];Wt("tags",r);let n={...e};return(t||ai(r[0]))&&
 (n[he]??=""),i&&(n[Ue]=r.join(`
-`)),i?.length===0&&s!=="edit"&&delete n[Ue],n}var Go=3e3,Tu=5e3,$o=1e4,_u=3e4,Mu=4,Ou=8192,Su=32,Pu=4,Ru=6e4,yi=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
+`)),i?.length===0&&s!=="edit"&&delete n[Ue],n}var Go=3e3,Tu=5e3,$o=1e4,_u=3e4,Mu=4,Ou=8192,Su=32,Pu=4,Ru=6e4,bi=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
 return this.factor*(e+(t>Ou?t/Mu:0))}ranOut(){this.factor=Math.min(2*this.factor,Su),this.#e=Date.now()}waited(e){let t=e<
 Go;t&&Math.abs(Date.now()-this.#e)<Ru||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},ur=class{constructor(e,t){
 this.patience=e;this.watched=t;this.#d()}#e=new Map;#t=0;#i=0;#s;#n=!1;#r="waiting";#o=Date.now();#a;sent(e){if(e.ping)return this.#c();
@@ -183,14 +183,14 @@ patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.s
 now()>r+1e3?this.#u(1e3,n):n())}#u(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var Pt="NOT_ATTEMPTED";function I(s){return!s||s.title===Pt?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
 401}var Ht=s=>!!s&&I(s)&&(s.retry_after_millis===void 0||s.title==="OUTCOME_UNKNOWN");function hr(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
-l)},closed:l=>o.closed(l)})}}var vi=new WeakMap,et=class extends M{constructor(){super("OFFLINE","the stream has to be o\
+l)},closed:l=>o.closed(l)})}}var yi=new WeakMap,et=class extends M{constructor(){super("OFFLINE","the stream has to be o\
 pened again")}};var Gt=class extends M{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}},Du=3e5,mr=8,Cu=8,gd=2**
 40,fr=class{constructor(e,t,i){this.options=e;this.owner=t;this.#e=new Set;this.#t=new Map;this.#i=[];this.#s=[];this.#r=
 !1;this.#o=gd;this.#d=[];this.#l=0;this.#c=0;this.#h=0;this.welcome={};this.welcomed=!1;this.upgraded=!1;this.#a=new ur(
 i,{probe:()=>this.probe(),pongTime:()=>this.#n?.pongTime,silent:()=>this.end(z("the gateway is silent"))}),this.#y().catch(
 r=>this.end(r))}#e;#t;#i;#s;#n;#r;#o;#a;#d;#l;#c;#h;#u;#f;async#y(){let{user:e,device:t,appVersion:i,dial:r}=this.options,
 n=await this.options.token?.();if(this.#r)return;this.#n=r({frame:a=>this.#m(a),closed:a=>this.end(a)});let o={user:e,device:t,
-token:n,app_version:i};vi.set(o,async()=>{this.upgraded=!0,this.#r||await this.owner.upgraded()}),this.#g({hello:o},a=>{
+token:n,app_version:i};yi.set(o,async()=>{this.upgraded=!0,this.#r||await this.owner.upgraded()}),this.#g({hello:o},a=>{
 if(!a.welcome)return this.end(z("the gateway has sent no welcome"));this.welcome=a.welcome,this.welcomed=!0,this.#s=[];for(let d=0;d<
 mr;d++)this.#v(d);this.owner.welcomed(),this.#x(Math.max(a.welcome.heartbeat_millis??0,100)),this.#k(a.welcome)})}get dialled(){
 return!!this.#n}get alive(){return!this.#r}end(e){if(!this.#r){this.#r=!0,this.#e.forEach(t=>clearTimeout(t)),this.#a.stop(),
@@ -213,7 +213,7 @@ let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#n.clockStep??1,
 o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;m(t.clock_millis)&&(!a||o<=a.clockError||d)&&
 (this.#u={clockOffset:n,clockError:o}),this.#h=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#k({
 expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;let i=m(e)/2,r=o=>this.#k(o?.welcome??{expires_in_millis:String(
-i)}),n=async()=>this.#g({renew:await t()},r);this.#w(Math.max(i,100),()=>n().catch(()=>r()))}};var Au=1e3,bd=3e4,pr=class{constructor(e,t){this.options=e;this.subscriber=t;this.status=fi;this.#i=0;this.#n=new yi;this.#o=
+i)}),n=async()=>this.#g({renew:await t()},r);this.#w(Math.max(i,100),()=>n().catch(()=>r()))}};var Au=1e3,bd=3e4,pr=class{constructor(e,t){this.options=e;this.subscriber=t;this.status=mi;this.#i=0;this.#n=new bi;this.#o=
 !1;this.#a=new AbortController;let{signal:i}=this.#a;globalThis.addEventListener?.("online",()=>this.#d(!0),{signal:i}),
 globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:i});let r=()=>document.hidden?t.suspending():this.#l();globalThis.
 document?.addEventListener("visibilitychange",r,{signal:i});let n={signal:i,capture:!0};globalThis.document?.addEventListener(
@@ -222,7 +222,7 @@ this.#r=e,this.status.phase!=="stopped"&&this.setOnline(this.wanted)}setOnline(e
 offline")}fail(e){this.#a.abort(),this.#c("failed",e)}watch(e){this.#s=e,this.status.phase==="online"&&this.#e.watch(e)}async call(e){
 if(this.status.phase!=="online")throw z();if(e.search&&this.#e.welcomed&&!this.#e.welcome.searches)throw new M("UNSUPPOR\
 TED","the gateway does not search: start it with --search");return this.#e.call(e).catch(t=>t instanceof et?this.call(e):
-Promise.reject(t))}async search(e){let{search:t,problem:i}=await this.call({search:e});if(!t)throw Ks(i);return t}hurry(){
+Promise.reject(t))}async search(e){let{search:t,problem:i}=await this.call({search:e});if(!t)throw zs(i);return t}hurry(){
 this.status.phase==="connecting"&&!this.#e&&this.#c("connecting")}#d(e){this.wanted&&this.status.phase!=="stopped"&&this.#c(
 e?"connecting":"offline")}#l(){this.status.phase==="online"?this.#e.probe():this.hurry()}#c(e,t){if(this.status.phase!==
 "failed"){if(this.#e?.end(z()),clearTimeout(this.#t),this.#i=0,this.#r&&e!=="failed")return this.#h("offline",this.#r);this.#h(
@@ -245,16 +245,16 @@ push(f(Math.max(i.first,e.last+1),i.last));return t}function gr(s,e){let t=[],i=
 e[i])&&o.first<=r.last&&(o.first>n&&t.push(f(n,o.first-1)),n=Math.max(n,o.last+1),!(n>r.last));i++);n<=r.last&&t.push(f(
 n,r.last))}return t}function Se(s,e){return s.map(t=>f(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
 t.last)}function yd(s,e,t){for(let i of[...Se(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
-i.first}return 1}var[wi,ls,cs]=[0,1,2];function Rt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?wi:e==="high"?cs:ls}var $t="tidemark.salt",Eu=/^[A-Za-z0-9_-]{22}$/;function J(s){if(!Eu.test(s.attributes?.[$t]??""))return s;let e={...s.attributes};
+i.first}return 1}var[vi,ds,ls]=[0,1,2];function Rt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?vi:e==="high"?ls:ds}var $t="tidemark.salt",Eu=/^[A-Za-z0-9_-]{22}$/;function J(s){if(!Eu.test(s.attributes?.[$t]??""))return s;let e={...s.attributes};
 return delete e[$t],{...s,attributes:e}}function vd(s){return s.kind==="arrived"?{...s,new:J(s.new)}:s.kind==="revised"?
 {...s,old:J(s.old),new:J(s.new)}:"operation"in s?{...s,operation:J(s.operation)}:s}var Lu=256,Iu=100,wd=s=>new Promise(e=>setTimeout(e,s)),br=class{constructor(e){this.access=e;this.handlers=new Map;this.#e=
-new Set;this.#t=[wi,ls,cs].map(()=>new Map)}#e;#t;wake(e,t){for(let i of this.#t)i.delete(e);for(let[i,r]of this.handlers)
+new Set;this.#t=[vi,ds,ls].map(()=>new Map)}#e;#t;wake(e,t){for(let i of this.#t)i.delete(e);for(let[i,r]of this.handlers)
 !t||!e.startsWith(i)||t.consumed>=t.complete||(this.#t[Rt(t)].set(e,t.priority),!this.#e.has(e)&&(this.#e.add(e),this.#s(
 e,r).catch(()=>this.#e.delete(e))))}#i(e){let t=this.#t.findIndex(i=>i.has(e)&&i.get(e)!==k.OnScreen);return t>=0&&!this.
 access.ended()&&this.#t.slice(t+1).some(i=>i.size>0)}async#s(e,t){let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(
 e)??_e(e),d=Math.min(Math.max(a.consumed,j(a)-1)+Lu,a.complete);return[a.consumed,d,await o.messages(e,f(a.consumed+1,d))]});
 for(let o of n)for(this.#i(e)&&await wd(Iu);!this.access.ended()&&!await qu(t,o);)await wd(1e3);await this.access.write(
-(o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function qu(s,e){try{return await s(J(e)),!0}catch{return!1}}var ki=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i;this.#e=new Map;this.#t=new Map;this.all=new Set}#e;#t;check(e,t){
+(o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function qu(s,e){try{return await s(J(e)),!0}catch{return!1}}var wi=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i;this.#e=new Map;this.#t=new Map;this.all=new Set}#e;#t;check(e,t){
 let i=new Set(this.of(e).filter(o=>this.#t.get(o)===1)),r=new Set(t.filter(o=>i.has(o)||!this.all.has(o))),n=this.all.size-
 i.size+r.size;v(n<=this.limit,this.field,`would have ${n} ${this.unit} on this device; limit is ${this.limit}`)}set(e,t){
 this.#i(e,-1),t.length>0?this.#e.set(e,[...new Set(t)]):this.#e.delete(e),this.#i(e,1)}#i(e,t){for(let i of this.of(e)){
@@ -290,13 +290,13 @@ ${u(e.new)}
 let r;for(let n of t){let o=this.#e.get(kd(e.id,u(n),n.sender));!o?.timer||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=
 Tt({payload:xe(o.text)}).replace(/\uFFFD$/,""))}return r}forget(e){for(let t of this.#e.keys())t.startsWith(e)&&this.#t(
 t)}#t(e){clearTimeout(this.#e.get(e)?.timer),this.#e.delete(e),this.changed(e.split(`
-`)[0])}#i(e){let t=Ys(e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;
+`)[0])}#i(e){let t=Qs(e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;
 let n=kd(r,Number(i[1]),e.sender),o=this.#e.get(n),a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length,c=o&&(o.timer||
 d>0)?o.text:new Uint8Array;if(d>c.length||l===0||l>Fu)return;let h={text:new Uint8Array(Math.max(l,c.length))};h.text.set(
 a,d),h.text.set(c),h.timer=setTimeout(()=>{h.timer=void 0,this.changed(r)},Uu),clearTimeout(o?.timer),this.#e.delete(n),
 this.#e.set(n,h),this.changed(r),this.#e.size>ju&&this.#t(this.#e.keys().next().value)}};var Nu=1024,xd=32,Td=s=>/^(presence|typing|receipts|shown)$/.test(s.of),Bu=JSON.stringify({presence:[],receipts:[]}),kr=class{constructor(e,t){
-this.user=e;this.source=t;this.shown=new ki("the screen",xd,"conversations");this.#e=new ki("presence",Nu,"users");this.#t=
-new ki("receipts",xd,"timelines");this.#i=new Set;this.#s=new Set;this.#n=new Map;this.#r=new lr(e=>this.#p(t=>t.of==="t\
+this.user=e;this.source=t;this.shown=new wi("the screen",xd,"conversations");this.#e=new wi("presence",Nu,"users");this.#t=
+new wi("receipts",xd,"timelines");this.#i=new Set;this.#s=new Set;this.#n=new Map;this.#r=new lr(e=>this.#p(t=>t.of==="t\
 yping"&&t.timeline===e));this.#o=new vr(e=>this.#p(t=>t.of==="receipts"&&t.timeline===e));this.#a=new wr(e=>this.source.
 overlayChanged?.(e));this.#l=!1}#e;#t;#i;#s;#n;#r;#o;#a;#d;#l;observe(e,t){let i={query:e,observer:t},r=e.of==="presence"?
 []:[e.timeline];return this.#u(i,e.of==="presence"?e.users:[],e.of==="receipts"?r:[],r),this.#s.add(i),this.#m(i),()=>{this.#s.
@@ -335,16 +335,16 @@ set(r,n??k.Background),yield[r,k.OnScreen])}}};var zo="v",Tr=class{constructor(e
 this.disk,zo,zo);this.#e=JSON.stringify(e),this.priorities.beneath=new Map(Object.entries(e))}async apply(e){for(let t of e)
 this.#t(),await this.follow(...t);this.#t(),this.disk.riders.size>0&&await this.disk.commit({deletes:[],puts:new Map})}#t(){
 let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(zo,e),this.#e=e}};function Z(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
-r}function xi(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var Ti=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
-!s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,Vt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,us=(s,e)=>!H(
-e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),_d=(s,e)=>e.kind!=="append"||us(s,e);function hs(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
+r}function ki(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var xi=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
+!s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,Vt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
+e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),_d=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
 t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="recall",a={revision:String(m(s.revision?.revision)+
-1),redacted:o};s={...Z(s,o?{}:i),revision:a}}return s}function Md(s,e,t){let i=s.newest&&hs(s.newest,e);for(let r of e){
+1),redacted:o};s={...Z(s,o?{}:i),revision:a}}return s}function Md(s,e,t){let i=s.newest&&us(s.newest,e);for(let r of e){
 if(!Mt(r)||ct(s,r)||r.seqId>0&&r.seqId<=u(s.newest))continue;let n=r.clientTime||void 0;i=Z({timeline:s.id,message_id:r.
 id,sender:r.sender??t,client_time:n},r)}return i===s.newest?s:{...s,pendingNewest:i}}function Od(s,e,t){let i=new Map(e.map(r=>[r.timeline,[]]));for(let r of e)i.get(r.timeline).push(r);return s.flatMap(r=>{
-let n=i.get(r.id)?.filter(l=>!hi(r,l))??[],o=r.listed||r.left||r.role||r.announced>0||n.length>0,a=r.hidden&&!n.some(l=>Mt(
+let n=i.get(r.id)?.filter(l=>!Zs(r,l))??[],o=r.listed||r.left||r.role||r.announced>0||n.length>0,a=r.hidden&&!n.some(l=>Mt(
 l)||qo(l));if(!o||a||r.id==="settings/"+C(t))return[];let d=n.filter(qo).length;return Md(d>0?{...r,failed:d}:r,n,t)})}var Wu=s=>s.
-unread>0||s.markedUnread&&!s.hidden;function ms(s){let e=s.filter(n=>n.listed&&Wu(n)&&Zs(n.id)),t=e.filter(n=>!n.muted),
+unread>0||s.markedUnread&&!s.hidden;function hs(s){let e=s.filter(n=>n.listed&&Wu(n)&&Xs(n.id)),t=e.filter(n=>!n.muted),
 i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialogs:e.length,badgeDialogs:t.length};for(let{unreadMentions:n,
 muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=(r.mutedMentions??0)+n));return r}var _r=class{constructor(e){this.subject=e}#e=new Set;add(e,t){let i={query:e,observer:t,due:!1};return this.#e.add(i),this.#t(
 i),()=>{this.#e.delete(i)}}take({events:e,changed:t,blocksChanged:i}){let r=e.flatMap(n=>"operation"in n?[n.timeline]:[]);
@@ -353,7 +353,7 @@ of==="timelines"?t.length>0||r.length>0&&!("totals"in n):n.of==="outbox"&&r.leng
 query)&&this.#t(t)}#t(e){if(e.due)return;e.due=!0;let t=i=>queueMicrotask(()=>this.#e.has(e)&&e.observer(i()));if(e.query.
 of==="status")return t(()=>(e.due=!1,this.subject.status()));this.subject.look(async i=>{e.due=!1;let r=this.#e.has(e)&&
 await this.#i(i,e.query);t(()=>r)}).catch(()=>e.due=!1)}async#i(e,t){if(t.of==="outbox")return e.outbox().map(J);if(t.of===
-"blocks")return e.blocks();if("totals"in t)return ms(e.timelines());if(t.of!=="window"){let a=e.timelines().filter(d=>!e.
+"blocks")return e.blocks();if("totals"in t)return hs(e.timelines());if(t.of!=="window"){let a=e.timelines().filter(d=>!e.
 isFeed(d.id)).map(Sd);return Od(a,e.outbox().map(J),this.subject.reader)}let{timeline:i,messages:r,pending:n,...o}=await this.
 subject.view(t.timeline,t);return{...o,timeline:Sd(i),messages:r.map(J),pending:n.map(J)}}};function Sd(s){let e=s.newest&&
 J(s.newest);return e===s.newest?s:{...s,newest:e}}var Mr=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
@@ -363,28 +363,28 @@ new M("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=s
 removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:y})=>d=y?": "+y.message:""));let h=()=>r.push(s.observe(
 {of:"synced"},n,p)),p=y=>{if(y.reason!==Pd)return o(y);d=": "+y.message;let T=setTimeout(h,1e3);r.push(()=>clearTimeout(
 T))};h()}).finally(()=>r.forEach(n=>n()))}async function Ko(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
-reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Pd,Ks(i.problem).message);if(i.problem&&e.
+reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Pd,zs(i.problem).message);if(i.problem&&e.
 length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>Ko(s,d,t)))).flat()}let{
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
 map(a=>({head:{timeline:a.timeline,seq_id:a.last_seq_id}}))}var Or=class{#e=new Set;add(e){return this.#e.add(e),()=>{this.#e.
 delete(e)}}get waiting(){return this.#e.size>0}review({phase:e,error:t},i){let r=e!=="online"&&e!=="connecting";for(let n of this.#e)
-e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new M(t.reason,t.message):z()):n.resolve())}};var Gu=1e3,Dd=3e4,Sr=class{constructor(e){this.store=e;this.riders=new Map;this.#e=new as;this.#t=[];this.#i=0;this.#s=0}#e;#t;#i;#s;get pause(){
+e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new M(t.reason,t.message):z()):n.resolve())}};var Gu=1e3,Dd=3e4,Sr=class{constructor(e){this.store=e;this.riders=new Map;this.#e=new os;this.#t=[];this.#i=0;this.#s=0}#e;#t;#i;#s;get pause(){
 return this.#i}async scan(e,t){let i=await this.store.scan(e,t);if(!this.readOnly)return i;let r=i.filter(([n])=>!this.#t.
 some(([o,a])=>o<=n&&n<=a));return[...new Map([...r,...await this.#e.scan(e,t)])].sort(([n],[o])=>n<o?-1:1)}async commit(e){
 return this.riders.forEach((t,i)=>e.puts.set(i,t)),this.riders.clear(),this.readOnly?(this.#t=this.#t.concat(e.deletes),
 this.#e.commit(e)):this.#n(e)}async probe(){return this.#n({deletes:[],puts:new Map(await this.store.scan(Be,Be))})}retry(){
-this.readOnly=void 0,this.#e=new as,this.#t=[]}async#n(e){try{await this.store.commit(e)}catch(t){let i=Y(t,"STORE");throw i.
+this.readOnly=void 0,this.#e=new os,this.#t=[]}async#n(e){try{await this.store.commit(e)}catch(t){let i=Y(t,"STORE");throw i.
 reason!=="STORE"||(this.readOnly=new M("READ_ONLY","the local store cannot be written: "+i.message,{cause:t}),this.#i=Date.
-now()-this.#s>2*Dd?Gu:Math.min(2*this.#i,Dd),this.#s=Date.now()),i}}};var Cd=1e3,$u=100;function fs(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var Pr=class{constructor(e,t){
+now()-this.#s>2*Dd?Gu:Math.min(2*this.#i,Dd),this.#s=Date.now()),i}}};var Cd=1e3,$u=100;function ms(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var Pr=class{constructor(e,t){
 this.ledger=e;this.link=t}#e={users:[],version:0,history:"",unsent:[],own:[]};#t=!1;#i=[];async load(){let[e=this.#e]=await ne(
 this.ledger.store,ir,ir);if(![e.users,e.unsent,e.own].every(Array.isArray))throw St("the blocks lack a field");this.#e=e,
-this.ledger.blocked=fs(e.users,e.unsent),this.#i=e.unsent.map(t=>t.user)}hasFound(){return this.#i.length>0}#s(e){this.ledger.
+this.ledger.blocked=ms(e.users,e.unsent),this.#i=e.unsent.map(t=>t.user)}hasFound(){return this.#i.length>0}#s(e){this.ledger.
 emit({kind:"refused",timeline:this.ledger.settings,reason:e})}dropFound(e){this.hasFound()&&this.#s(e),this.#n(this.#i),
 this.#r()}#n(e){let t=i=>!e.includes(i);this.#e.unsent=this.#e.unsent.filter(i=>t(i.user)),this.#e.attempted&&=this.#e.attempted.
 filter(t),this.#i=this.#i.filter(t)}hasUnsent(){return this.#e.unsent.length>0}users(){return[...this.ledger.blocked].sort(
-W)}has(e){return this.ledger.blocked.has(C(e))}check(e,t){os(e),v(e!==this.ledger.config.user,"user","must be another us\
+W)}has(e){return this.ledger.blocked.has(C(e))}check(e,t){ns(e),v(e!==this.ledger.config.user,"user","must be another us\
 er");let i=!t||this.has(e)||this.ledger.blocked.size<Cd;v(i,"user",`cannot be blocked: the limit is ${Cd} users`)}set(e,t){
-this.#n([e]),this.#e.unsent.push({user:e,blocked:t}),this.#r()}#r(){let e=this.ledger.blocked,t=fs(this.#e.users,this.#e.
+this.#n([e]),this.#e.unsent.push({user:e,blocked:t}),this.#r()}#r(){let e=this.ledger.blocked,t=ms(this.#e.users,this.#e.
 unsent);if(this.ledger.blocked=t,this.ledger.batch.puts.set(ir,JSON.stringify(this.#e)),e.size===t.size&&[...e].every(n=>t.
 has(n)))return;this.ledger.out.blocksChanged=!0;let i=[...e].some(n=>!this.has(n)),r=this.link.up&&!this.link.hasState&&
 !this.hasUnsent()?"stale":"uncounted";for(let n of this.ledger.timelines.values())n.unreadMentions||i&&n.unread>0?this.ledger.
@@ -398,58 +398,58 @@ t);let{own:r,unsent:n}=this.#e;for(let o of i===this.#e.history?[]:r)!e.includes
 blocked:!0});this.#e={users:e,version:t,history:i,unsent:n,own:r.filter(o=>e.includes(o))},this.#r()}#a(e,t){let i=this.#e;
 if(!i.attempted||t<=Math.max(i.version,i.applied??0))return;let r=n=>i.users.includes(n)!==e.includes(n);if(!([...i.users,
 ...e].some(r)&&!i.attempted.some(r))){for(let n of i.unsent)i.attempted.includes(n.user)&&(n.blocked===e.includes(n.user)?
-i.own=[...fs(i.own,[n])].sort(W):this.#s(Me));this.#n(i.attempted)}}#d(){let e=(d,l)=>d.filter(c=>c.blocked===l),{unsent:t}=this.#e,
+i.own=[...ms(i.own,[n])].sort(W):this.#s(Me));this.#n(i.attempted)}}#d(){let e=(d,l)=>d.filter(c=>c.blocked===l),{unsent:t}=this.#e,
 {history:i}=this.ledger.account,r=[...e(t,!1),...e(t,!0)].slice(0,this.#t?1:$u),[n,o]=[!0,!1].map(d=>e(r,d).map(l=>l.user)),
 a={user:this.ledger.config.user,block:n,unblock:o};this.#e.attempted=r.map(d=>d.user),this.#r(),this.link.ask("blocks",{
 update_blocks:a},({update_blocks:d,problem:l})=>{if(this.link.doubtOutcome(l),Ht(l)||(this.#e.attempted=void 0),this.#r(),
 !d&&I(l))return this.link.pauseOutbox(l);let c=this.#e;if(d){c.applied=m(d.applied_index),c.users.length===0&&(c.history=
-i),c.users=[...fs(c.users,r)],c.own=[...fs(c.own,r)].sort(W);let h=r.some(p=>!p.blocked);for(let p of this.ledger.timelines.
+i),c.users=[...ms(c.users,r)],c.own=[...ms(c.own,r)].sort(W);let h=r.some(p=>!p.blocked);for(let p of this.ledger.timelines.
 values())this.ledger.isSynced(p)||(p.unreadMentions||h&&p.unread>0)&&(this.ledger.change(p.id).uncounted=!0)}else if(r.length>
 1){this.#t=!0;return}else this.#s(l?.title??"");c.unsent=c.unsent.filter(h=>!r.some(({user:p,blocked:y})=>p===h.user&&y===
 h.blocked)),this.#t&&=c.unsent.length>0,this.#r()})}};function B(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
-t):void 0}var ps={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},_i={muted:void 0,
+t):void 0}var fs={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},Ti={muted:void 0,
 mutedUntilMillis:void 0,notificationLevel:void 0},Jo=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
 s.notificationLevel===e.notificationLevel;function zt(s,e){let t=typeof e.muted=="boolean"?e:s;return B({...s,muted:t?.muted,
-mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&ps[t.notificationLevel]&&t.notificationLevel,
+mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&fs[t.notificationLevel]&&t.notificationLevel,
 pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:B({...s?.attributes,...e.attributes})})}
-function Mi(s,e){let t={...s,attributes:B(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Jo(t,e)&&Object.assign(t,_i),
+function _i(s,e){let t={...s,attributes:B(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Jo(t,e)&&Object.assign(t,Ti),
 t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),B(t)}function Pe(s={},e){
 if(!e)return s;let t=zt(s,e),i=e.muted===void 0?s.timed:void 0;return B({...t,timed:i,attributes:B(t?.attributes,r=>e.attributes?.[r]===
 "")})??{}}function Rr(s={},e){let t=Pe(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
 some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var Qo=({payload:s})=>({
-muted:s===xe("true")});var gs=s=>s.forward?s.first:s.last,ye=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),Oi=s=>s.summaries.length+s.tags.
-size>0,bs=()=>({pages:[],unrevised:[],fresh:ye(),asking:ye(),wished:ye(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
-void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function ys(s,e=0){let t=ie(s,{}),i=_(t.gaps,f(e+1));s.selections=s.quietReactions&&
-!ci(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=bs()}function ut({views:s},e=f(1)){for(let t of[s.fresh,s.asking])t.summaries=
+muted:s===xe("true")});var ps=s=>s.forward?s.first:s.last,ye=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),Mi=s=>s.summaries.length+s.tags.
+size>0,gs=()=>({pages:[],unrevised:[],fresh:ye(),asking:ye(),wished:ye(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
+void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function bs(s,e=0){let t=ie(s,{}),i=_(t.gaps,f(e+1));s.selections=s.quietReactions&&
+!ci(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=gs()}function ut({views:s},e=f(1)){for(let t of[s.fresh,s.asking])t.summaries=
 _(t.summaries,e)}function ie(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>Vt(r,e))??{tag:t,withoutReplies:i,
 gaps:[],fetchedMillis:0}}var Dr=(s,e)=>w(ie(s,{}).gaps,e)??(s.threads&&w(ie(s,{withoutReplies:!0}).gaps,e));function He(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function Cr({views:s},e){for(let t of ue(e))for(let i of[s.fresh,
 s.asking])i.summaries=_(i.summaries,R(dt(e))),i.tags.delete(t)}function Dt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
-[],e.tags.clear()}function Si({views:s}){s.fresh=ye(),s.asking=ye()}var Pi=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
-0;function vs(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var Ri=s=>s.threads?Math.max(s.threads.
+[],e.tags.clear()}function Oi({views:s}){s.fresh=ye(),s.asking=ye()}var Si=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
+0;function ys(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var Pi=s=>s.threads?Math.max(s.threads.
 read,s.unsentRead??0):0,Kt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Jt(s,e){s.unsentFollows=s.unsentFollows?.
 some(e)?s.unsentFollows.filter(e):void 0}var Ad=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ar=s=>B({settings:s.unsent,follows:s.
-unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function Di(s,e){for(let t of["attempted","found"]){let{settings:i,
-follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Ad(e));s[t]=B({settings:Mi(i,e.settings??{}),follows:o.length>0?o:void 0,
-unreadFrom:e.unreadFrom?void 0:n})}}function Er(s,e,t){let{unsent:i={},unsentFollows:r}=s;return s.unsent=Mi(i,e.settings??
+unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function Ri(s,e){for(let t of["attempted","found"]){let{settings:i,
+follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Ad(e));s[t]=B({settings:_i(i,e.settings??{}),follows:o.length>0?o:void 0,
+unreadFrom:e.unreadFrom?void 0:n})}}function Er(s,e,t){let{unsent:i={},unsentFollows:r}=s;return s.unsent=_i(i,e.settings??
 {}),Jt(s,Ad(e)),!e.unreadFrom||!s.rewound?Rr(Pe(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
-stale=!0,!0)}function Lr(s,e,t,i){let r=!e.dialog?.exists&&!!Mi(t.settings,{markedUnread:!1});(Er(s.change(e.id),t,e.dialog)||
-r)&&Ci(s,e.id,i)}function Ci(s,e,t){s.emit({kind:"refused",timeline:e,reason:t})}var Ai=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
+stale=!0,!0)}function Lr(s,e,t,i){let r=!e.dialog?.exists&&!!_i(t.settings,{markedUnread:!1});(Er(s.change(e.id),t,e.dialog)||
+r)&&Di(s,e.id,i)}function Di(s,e,t){s.emit({kind:"refused",timeline:e,reason:t})}var Ci=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
 32,t)))}text(e=""){let t=te(e);return this.u32(t.length).raw(t)}async hash(e){return xe((await oi(new Uint8Array(this.#e))).
-subarray(0,e))}},Ei=s=>new Ai(`tidemark timeline 1
-`).raw(te(s)).hash(16),Li=s=>new Ai("").raw(te(s)).hash(18);async function ht(s){if(s.revision)return s.revision.original_content_hash??
-"";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>W(i,r)),t=new Ai(
+subarray(0,e))}},Ai=s=>new Ci(`tidemark timeline 1
+`).raw(te(s)).hash(16),Ei=s=>new Ci("").raw(te(s)).hash(18);async function ht(s){if(s.revision)return s.revision.original_content_hash??
+"";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>W(i,r)),t=new Ci(
 `tidemark content 1
 `).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(at(s.
-client_time)):t.raw([0]),t.raw(await oi(es(s.payload))).hash(32)}async function Vu(s,e){let{source:t,revises:i}=e;if(!t&&
-i?.compacted)return e.digest??"";let r=new Ai(`tidemark ${t?"reference":i?"revision":"message"} 1
+client_time)):t.raw([0]),t.raw(await oi(Zi(s.payload))).hash(32)}async function Vu(s,e){let{source:t,revises:i}=e;if(!t&&
+i?.compacted)return e.digest??"";let r=new Ci(`tidemark ${t?"reference":i?"revision":"message"} 1
 `);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?at(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await ht(
-e),32).raw([0]),r.hash(16)}async function Qt(s,e){let t=await Vu(s,e).catch(()=>"");return!!t&&t===e.digest}var Ct=s=>D(s.expires_at),Ii=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ve=s=>!!s?.revision?.expired;async function Ir(s){let{
+e),32).raw([0]),r.hash(16)}async function Qt(s,e){let t=await Vu(s,e).catch(()=>"");return!!t&&t===e.digest}var Ct=s=>D(s.expires_at),Li=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ve=s=>!!s?.revision?.expired;async function Ir(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Z(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await ht(
-s)}}}var qi=s=>ve(s)&&!s.revision.time,ws=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Xo=(s,e)=>Math.floor(s[e].first/Ku),Ed=(s,e)=>rr(s,Xo(e.intervals,0))+e.list,Yo=s=>[rr(s,0),rr(s,Number.
+s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Xo=(s,e)=>Math.floor(s[e].first/Ku),Ed=(s,e)=>rr(s,Xo(e.intervals,0))+e.list,Yo=s=>[rr(s,0),rr(s,Number.
 MAX_SAFE_INTEGER)],Ju=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Ld(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
 gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var qr=class{#e=new Map;async read(e,t){let i=await ne(e,...Yo(t.id));this.#e.
@@ -458,14 +458,14 @@ let i={...t,newest:void 0},r=new Map;Ld(i,(o,a)=>{let d=0;for(let l=1;l<a.length
 continue;let c={list:o,intervals:a.slice(d,l)};r.set(Ed(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
 keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(Yo(t.id));for(let[
 o,a]of r)Ju(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
-this.#e.delete(t)&&e.deletes.push(Yo(t))}};var At={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ks={...At,subscribed:!1,probed:!1,unaccounted:!1,
-movedBack:!1,lowers:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function ji(s){let e=new Map(
-s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var Fi="broadcast",mt=-1/0;function Ui(s,e){
-return Object.assign(_e(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ks,
-expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:bs(),brought:0,untold:[]})}var q=s=>s.doubt!==x.NoDoubt||s.fromNow||
+this.#e.delete(t)&&e.deletes.push(Yo(t))}};var At={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ws={...At,subscribed:!1,probed:!1,unaccounted:!1,
+movedBack:!1,lowers:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function qi(s){let e=new Map(
+s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var ji="broadcast",mt=-1/0;function Fi(s,e){
+return Object.assign(_e(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ws,
+expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:gs(),brought:0,untold:[]})}var q=s=>s.doubt!==x.NoDoubt||s.fromNow||
 !!s.joinedMillis;function se(s){s.doubt||=x.Suspected}function tt(s,{first:e,last:t}){s.wanted=O(s.wanted,f(Math.max(e,j(
 s)),Math.min(t,s.complete)))}function Et(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(_,s.wanted)),s.wanted}
-var Ni=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Lt(s){
+var Ui=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Lt(s){
 s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function Zo(s){s.markedUnread&&(s.unsent=zt(
 s.unsent,{markedUnread:!1}))}var $e=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function jr(s){
 !s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Fr(s,e,t){s.threads&&={...s.threads,latest:s.
@@ -478,16 +478,16 @@ new Map;this.unknownSources=new Set;this.unreviewed=[];this.shelves=new qr;this.
 this.#e=new Map;this.settings="settings/"+e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}#e;async load(){
 let e=new Map((await ne(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await ne(this.store,"t","u")){if(jd.some(
 i=>typeof t[i]!=typeof qd[i]))throw St("a timeline lacks a field");t.shelved&&await this.shelves.read(this.store,t),e.has(
-t.id)&&(t.newest=e.get(t.id)),this.timelines.set(t.id,Ui(t,t))}this.unreviewed=[...this.timelines.values()].filter(t=>this.
-lacksMark(t))}isFeed(e){return e===this.inbox||!this.config.withoutPushes&&(e===Fi||e===this.deviceInbox)}#t(e){return e.
+t.id)&&(t.newest=e.get(t.id)),this.timelines.set(t.id,Fi(t,t))}this.unreviewed=[...this.timelines.values()].filter(t=>this.
+lacksMark(t))}isFeed(e){return e===this.inbox||!this.config.withoutPushes&&(e===ji||e===this.deviceInbox)}#t(e){return e.
 startsWith(this.config.conversations||"conv/")}isConversation(e){if(this.#t(e)||this.hasDialog.get(e))return!0;let t=this.
 timelines.get(e);return!!t&&!!(t.conversation||t.dialog?.exists||t.listed||t.role||t.left)&&this.mayHaveDialog(e)}lacksMark(e){
 return!e.conversation&&!this.#t(e.id)&&this.isConversation(e.id)}withContent(){return[...this.timelines.values()].filter(
-e=>Ni(e)&&this.isConversation(e.id))}mayHaveDialog(e){return Zs(e)&&!this.isFeed(e)}isSynced(e){return!!this.account.token&&
+e=>Ui(e)&&this.isConversation(e.id))}mayHaveDialog(e){return Xs(e)&&!this.isFeed(e)}isSynced(e){return!!this.account.token&&
 !!e.dialog?.exists}get reader(){return this.account.reader}hiddenReader(){return this.config.user+"#tidemark.hidden"}acknowledges(e){
-return e!==Fi||!!this.config.withoutPushes}change(e=""){let t=this.timelines.get(e);if(t)return this.touched.add(t),this.
-changedSinceList.add(e),t}async create(e,t){let i=Ui(_e(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=
-await Ei(e)),this.timelines.set(e,i),this.touched.add(i),this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],
+return e!==ji||!!this.config.withoutPushes}change(e=""){let t=this.timelines.get(e);if(t)return this.touched.add(t),this.
+changedSinceList.add(e),t}async create(e,t){let i=Fi(_e(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=
+await Ai(e)),this.timelines.set(e,i),this.touched.add(i),this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],
 events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){let{saved:t}=e,i=Id.filter(n=>e[n]!==t?.[n]);if(i.length===
 0)return;let r=Id.filter(n=>e[n]!==void 0);e.saved=Object.fromEntries(r.map(n=>[n,e[n]])),!i.reverse().every(n=>JSON.stringify(
 e[n])===JSON.stringify(t?.[n]))&&this.batch.puts.set(sr(e.id),JSON.stringify(this.shelves.write(this.batch,e.saved)))}writtenIn(e){
@@ -499,13 +499,13 @@ out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e
 e.intervals,t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#i(e.id,a,t.last)).get(a);if(!d)throw St(
 `message ${a} of ${e.id} is missing`);r.push(d)}return r}async#i(e,t,i){let r=await ne(this.store,Ze(e,t),Ze(e,i));return new Map(
 r.map(n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,f(t,t)))[0]}async shown(e,t){return await this.
-get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#o(e,t))return;t=await this.lapsed(xi(t)),this.noteTimer(
+get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#o(e,t))return;t=await this.lapsed(ki(t)),this.noteTimer(
 e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#s(t)?Z(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(
-e,r),r===t&&this.#n(t),w(e.views.void,i)&&(e.views.void=_(e.views.void,R(i))),e.intervals=O(e.intervals,f(i,i))}#s(e){return Ti(
+e,r),r===t&&this.#n(t),w(e.views.void,i)&&(e.views.void=_(e.views.void,R(i))),e.intervals=O(e.intervals,f(i,i))}#s(e){return xi(
 e)||this.refersToConversation(e)}isTimed(e){return!!e?.expires_at&&!ve(e)&&!this.#s(e)}hasRunOut(e){return this.isTimed(
 e)&&(!!e.withheld||this.hasPassed(Ct(e)))}async lapsed(e){return this.hasRunOut(e)?Ir(e):e}noteTimer(e,t){let[i,r]=[u(t),
 Ct(t)],{blanks:n=[],timers:o=[]}=e;if(r&&i<e.complete&&!w(e.intervals,i)&&!t.revises&&!this.isFeed(e.id)&&(e.unsummed=O(
-e.unsummed??[],R(i))),qi(t)){e.blanks=O(n,R(i)),e.blankMillis=Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=_(n,
+e.unsummed??[],R(i))),Ii(t)){e.blanks=O(n,R(i)),e.blankMillis=Math.max(e.blankMillis??0,r);return}w(n,i)&&(e.blanks=_(n,
 R(i)));let a=i-(i-1)%sa;!this.isTimed(t)||o.some(d=>d.first===a&&d.dueMillis<=r)||(e.timers=[...o.filter(d=>d.first!==a),
 {first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.setBack+(this.account.offsetMillis??0)}#n(e){let t=this.
 timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=Math.min(t.copiesFrom,u(e)),ge(t)&&this.change(t.
@@ -522,10 +522,10 @@ this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=_(e.wanted,f(
 Qu,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:D(
 t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=
 i,i=Math.min(2*i,Nr))yield*await this.read(e,f(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
-void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(ds(e.id),JSON.stringify(e.newest)):this.deleteKey(ds(e.
+void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(as(e.id),JSON.stringify(e.newest)):this.deleteKey(as(e.
 id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=r.digest),(!i||await Qt(
 i,t))&&(!n||Qt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",timeline:e.id,to:t}),se(
-e)}known(e){let t=this.change(e);return!t&&e!==Fi&&this.stats.strangers++,t}isParticipation(e){return e.type==="tidemark\
+e)}known(e){let t=this.change(e);return!t&&e!==ji&&this.stats.strangers++,t}isParticipation(e){return e.type==="tidemark\
 .participation"&&e.timeline===this.inbox&&!e.source&&!e.sender}isMessage(e){return!e.revises&&!this.isParticipation(e)}hasPassed(e=1/0){
 return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!(e!=="append"||t!==this.settings||!i?.startsWith(
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
@@ -542,30 +542,30 @@ busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.led
 r<=this.#e||ar(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.operations.filter(
 t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(e);continue}
 e.maybe=!0,this.outbox.end(e,Fd(e)?me:e.reason)}this.blocks.dropFound(me);for(let e of[...this.ledger.timelines.values()].
-sort((t,i)=>W(t.id,i.id)))e.found&&Lr(this.ledger,e,e.found,me)}};function Bi(s,e){return be(e)&&!e.revision?.redacted&&!e.source?.gone&&C(e.sender)!==s.config.user}function Wi(s,e){return Io(
+sort((t,i)=>W(t.id,i.id)))e.found&&Lr(this.ledger,e,e.found,me)}};function Ni(s,e){return be(e)&&!e.revision?.redacted&&!e.source?.gone&&C(e.sender)!==s.config.user}function Bi(s,e){return Io(
 e,s.config.user)&&!s.blocked.has(C(e.sender))}var It={unread:0,unreadMentions:void 0,nextMention:void 0},Wr={unread:0,unreadMentions:0,
 latest:[],partial:!1};function De(s,e){s.mainLine?s.mainLine=B(e):Object.assign(s,e)}function Hr(s,e,t,i,r=e.read){u(i)<=
-r||!Bi(s,i)||ct(e,i)||(t.unread++,Wi(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function Yu(s,e,{
+r||!Ni(s,i)||ct(e,i)||(t.unread++,Bi(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function Yu(s,e,{
 revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||Io({attributes:i},s.config.user))}function Ud(s,e,t){let i=u(
 t);if(i===e.counted&&e.stale&&(e.uncounted=!0),!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||t.revises?.redacted||
 Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Hr(s,e,e.mainLine??e,t),e.counted=i}}async function Nd(s,e,t,i,r){
 if(r<=Math.max(e.counted,e.complete))return;e.counted=r;let n=Math.max(e.read+1,j(e)),o=f(Math.min(i,n),Math.max(i,n)-1);
 if(!Gr(e,o.first,o.last))return;let[a,d]=[{...It},n<i?1:-1];for(let y of await s.read(e,o))Hr(s,e,a,y,0);let l=Math.max(
 0,t.unread+d*a.unread),c=Math.max(0,(t.unreadMentions??0)+d*(a.unreadMentions??0))||void 0,h=n<i&&a.nextMention||(t.nextMention??
-0),p=h<n?(e.mainLine??e).nextMention:h;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Bd(s,e,t){if(ct(e,t))
-return Xu(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...It}];Hr(s,e,r,t);let n=Math.max(0,i.unread-r.unread),
+0),p=h<n?(e.mainLine??e).nextMention??0:h;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Bd(s,e,t){if(ct(e,
+t))return Xu(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...It}];Hr(s,e,r,t);let n=Math.max(0,i.unread-r.unread),
 o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;De(e,{unread:n,unreadMentions:o,nextMention:o&&i.nextMention})}
 function Xu(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===L(t));if(!r?.unread||u(t)<r.firstUnread||u(t)>r.last||
-!Bi(s,t))return;let n=Math.min(r.unreadMentions,Number(Wi(s,t))),o=a=>({...a,unread:Math.max(0,a.unread-1),unreadMentions:Math.
+!Ni(s,t))return;let n=Math.min(r.unreadMentions,Number(Bi(s,t))),o=a=>({...a,unread:Math.max(0,a.unread-1),unreadMentions:Math.
 max(0,a.unreadMentions-n)});e.threads={...o(i),latest:i.latest.map(a=>a===r?o(r):a)},i.nextMention===u(t)&&(e.threads.nextMention=
-0)}function Gr(s,e,t){for(let i=e;i<=t;){let r=w(s.intervals,i)??Dr(s,i);if(!r)return!1;i=r.last+1}return!0}async function xs(s,e,t){
+0)}function Gr(s,e,t){for(let i=e;i<=t;){let r=w(s.intervals,i)??Dr(s,i);if(!r)return!1;i=r.last+1}return!0}async function ks(s,e,t){
 let i=Math.max(e.read+1,j(e)),r=e.selections&&e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;if(!Gr(e,i,r))return[];
 let n={...It},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;Hr(s,e,n,a),o||=!!s.account.terms&&n.unread>d&&L(
-a)>0}return[n,o]}async function Wd(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),[i,r]=await xs(
+a)>0}return[n,o]}async function Wd(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),[i,r]=await ks(
 s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},e.
 stale=!0),(!r||e.rewound||i.unread<=(e.mainLine??e).unread+t-e.counted)&&De(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.
 uncounted=!1}var it={awaited:150,crowded:2e3,idle:5e3},Hd=1e3;function Gd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
-e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Hd)-Hd}var Hi=class{constructor(){this.reportAt=1/0;this.unreported=0}};var Vr=400,$r=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Hi;this.fencedBy=
+e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Hd)-Hd}var Wi=class{constructor(){this.reportAt=1/0;this.unreported=0}};var Vr=400,$r=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Wi;this.fencedBy=
 "";this.lastId=0;this.waiting=new Map;this.busy=new Set;this.greeted=!1;this.live=!1;this.hasState=!1;this.ahead=new Map;
 this.listed=!1;this.changed=!1;this.compared=!1;this.paged=!1;this.attempting=[];this.hashes=!1;this.unfollowed=[];this.
 pausedUntil=mt;this.outboxPausedUntil=mt;this.grants=0;this.acceptsWithheld=!1;this.blocksVersion=void 0;this.#e=0}#e;connect(e){
@@ -593,57 +593,57 @@ kind:"refused",timeline:e.id,reason:t?.title??""}),!0;return!1}relist(){this.led
 changed=!0}setMissed(e){e&&this.relist(),!!this.ledger.account.missed!==e&&(this.ledger.account.missed=e,this.ledger.storeAccount())}setForgotten(e,t){
 let i=this.ledger.account.forgotten??[];t!==i.includes(e)&&(t?i.length<ia?this.ledger.account.forgotten=[...i,e]:this.relist():
 this.ledger.account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}unfollow(e){e.subscribed&&this.up&&this.unfollowed.
-push(e.id),e.subscribed=!1}};var Ce=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function Ts(s,e,t){return Ce(s,e)&&!q(e)&&t-
+push(e.id),e.subscribed=!1}};var Ce=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function xs(s,e,t){return Ce(s,e)&&!q(e)&&t-
 e.complete>s.config.maxBehind}function $d(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
 !1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function Vd(s,e){let t=m(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function zr(s){
-let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var _s=(s="")=>/^\d{1,15}$/.
-test(s)?m(s):0;function zd(s,{missed_seq_id:e,recalls:t}={}){Ge(s,_s(e)),t==="none"&&Ge(s,s.complete+1)}function ra(s,e=""){
-let t={...s.attributes,[ss]:e};s.attributes=B(t,i=>i===ss&&!ge({attributes:t}))}var Kd=100,Jd=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
+let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var Ts=(s="")=>/^\d{1,15}$/.
+test(s)?m(s):0;function zd(s,{missed_seq_id:e,recalls:t}={}){Ge(s,Ts(e)),t==="none"&&Ge(s,s.complete+1)}function ra(s,e=""){
+let t={...s.attributes,[is]:e};s.attributes=B(t,i=>i===is&&!ge({attributes:t}))}var Kd=100,Jd=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
 nextMention:m(t.next_mention_seq_id),firstUnread:m(t.first_unread_seq_id),last:m(t.last_seq_id),activityMillis:D(t.active_at)})),
 Kr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function na(s,e){if(!e){s.threads=s.mainLine=void 0;return}jr(s);let t=Jd(s.id,e.latest),
 i=m(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>m(e.read_seq_id)&&
 t.length<Kd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:m(
 e.read_seq_id),unread:m(e.unread),unreadMentions:m(e.unread_mentions),nextMention:0,latest:t,partial:i}}function oa(s,e,t){
-Jt(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Di(s,{follows:[{root:e,following:t}]})}
+Jt(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Ri(s,{follows:[{root:e,following:t}]})}
 var Jr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}async settleThreads(e){let{threads:t}=e,
 {mainLine:i}=e;if(e.collapsedThreads=!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;return}let r=Math.
-max(Ri(e),j(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){let[p]=await xs(
+max(Pi(e),j(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){let[p]=await ks(
 this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:p?.nextMention||c.nextMention}}let h=await this.#e(e,c,Math.max(
-r,l,Pi(e,ce(c.root))));h?.unread&&Kt(e,c.root)!==!1&&n.push(h)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Kr(t.latest,
+r,l,Si(e,ce(c.root))));h?.unread&&Kt(e,c.root)!==!1&&n.push(h)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Kr(t.latest,
 l):0;return Math.max(0,Kr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,e.unread=i.unread+
 a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(h=>h.unreadMentions).
 map(h=>h.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
 stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.last)return;let r=f(Math.max(
 i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Se(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
-index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Bi(this.ledger,l)),d=a.filter(l=>Wi(
+index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Ni(this.ledger,l)),d=a.filter(l=>Bi(
 this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(d[0])}}listThreads(e){
 let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:Kd};this.link.ask("count",{list_threads:i},({list_threads:r,
 problem:n})=>{if(!r&&I(n))return this.link.pause(n);if(e.turn!==t||!e.threads)return;let o={...e.threads,partial:!1};r&&
 (o.latest=Jd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Kr(o.latest,"unread"),o.unreadMentions=Kr(o.latest,"unrea\
 dMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.unreadMentions),this.ledger.change(e.id).
 threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.outbox.operations.some(t=>t.timeline===
-e.id&&(Oe(t)||t.state==="sending")&&Kt(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,ts),i=r=>t.filter(n=>n.
+e.id&&(Oe(t)||t.state==="sending")&&Kt(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,es),i=r=>t.filter(n=>n.
 following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(e,{follow_threads:i(!0),leave_threads:i(
 !1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||Fr(e,n,e.announced),
 await this.index.changeSummary(e,n,a=>a.following=o);Jt(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),
-Dt(e)})}};var Ms=class{constructor(){this.#e=new Map;this.shown=new Set;this.#t=new Set}#e;#t;begin({timelines:e,changedSinceList:t}){
+Dt(e)})}};var _s=class{constructor(){this.#e=new Map;this.shown=new Set;this.#t=new Set}#e;#t;begin({timelines:e,changedSinceList:t}){
 for(let i of this.#e.size>0?t:e.keys()){let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#t.add(i),r.
 overtaken=!1)}this.shown.clear(),t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){
 let i=t?this.#e.keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(
 r)).sort(W)}};var Qd=64,Yr={with_previews:!0,max_bytes:262144},Yd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
 x.Restored&&!s.leftAt,Qr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
-n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new Ms;this.#e=Qd}#e;reset(){this.pageToken="",this.roll=new Ms,
-this.#e=Qd}async#t(e,t,i=0){let r=m(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&Ni(e)&&
+n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new _s;this.#e=Qd}#e;reset(){this.pageToken="",this.roll=new _s,
+this.#e=Qd}async#t(e,t,i=0){let r=m(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&Ui(e)&&
 !this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,Vd(e,t)),e.
 fromNow&&this.ledger.withContent().length===0&&(e.beforeContent=r),q(e)))return;if(this.ledger.isFeed(e.id)){await this.
-stream.raiseFloor(e,m(t.first_seq_id)),(Ts(this.ledger,e,r)||this.link.live)&&(e.announced=Math.max(e.announced,r));return}
-e.announced=Math.max(e.announced,r);let n=Ts(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=
+stream.raiseFloor(e,m(t.first_seq_id)),(xs(this.ledger,e,r)||this.link.live)&&(e.announced=Math.max(e.announced,r));return}
+e.announced=Math.max(e.announced,r);let n=xs(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=
 D(t.last_server_time)),await this.#r(e,t),e.left||await this.#i(e,t)}async#i(e,t){let i=m(t.last_seq_id),r=m(t.read_seq_id),
 n=Math.max(m(t.first_seq_id),m(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&r<e.read&&(e.read=e.readAcked=r),!e.overtaken&&
 e.role&&!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;e.stale=e.overtaken||i<e.
 complete||o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.marks.takeMarks(e,r,n);let a=Math.max(0,m(t.unread)-(e.
 threads?.unread??0)),d=Math.max(0,m(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,l=m(t.next_mention_seq_id);
-if(e.stale)return Nd(this.ledger,e,{unread:a,unreadMentions:d,nextMention:l},Math.max(r+1,n),i);let[c,h]=await xs(this.ledger,
+if(e.stale)return Nd(this.ledger,e,{unread:a,unreadMentions:d,nextMention:l},Math.max(r+1,n),i);let[c,h]=await ks(this.ledger,
 e,i);e.threads&&={...e.threads,nextMention:l};let p=c&&!(h&&c.unread>=a);p&&(e.threads||j(e)>e.floor||e.blanks?.length)?
 De(e,c):(De(e,{unread:a,unreadMentions:d,nextMention:d&&l}),p&&c.unread!==a&&!e.unackable&&se(e)),e.counted=i,e.uncounted=
 !1}beginList(){this.link.listed=!0,this.pageToken="",this.link.ahead.clear(),this.roll.begin(this.ledger)}async takeListed(e){
@@ -658,11 +658,11 @@ unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.le
 ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}#s(e,t){if(!e.with_previews||t?.title!==
 "INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(
 0,Vr),i=this.link.greeted&&this.#e>0,r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=th(
-t),o=ji(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Yr};this.link.ask("count",{list_cursors:a},async({
+t),o=qi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Yr};this.link.ask("count",{list_cursors:a},async({
 list_cursors:d,problem:l})=>{if(!d)return this.#s(a,l);this.resets.takeHistory(d.history),this.link.greeted=!0;for(let c of d.
 cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
 [])o(c)&&await this.#n(this.ledger.change(c),n.get(c))})}async#n(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
-e.unaccounted?se(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.preview.newest?xi(t.preview.newest):void 0,r=Object.
+e.unaccounted?se(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.preview.newest?ki(t.preview.newest):void 0,r=Object.
 keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;Yd(e.attributes,r)||(e.attributes=r),e.timerSeconds=
 ci(e),e.unseen=e.overtaken||m(t.last_seq_id)<e.complete,!e.unseen&&(e.previewed=m(t.last_seq_id),e.activityMillis=Math.max(
 e.activityMillis,D(i?.server_time)),Yd(e.newest,i)||(e.newest=i),this.link.hasState&&await this.stream.takeRole(e,t))}};
@@ -671,7 +671,7 @@ function th(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.ann
 !s.freshRead&&Er(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.rewinds??0)&&sh(s,t),n||!!i&&s.read>r}function ih(s,e,t){
 let{settings:i={}}=t,r=c=>(s[c]||0)!==(e[c]||0),n=c=>s.attributes?.[c]===e.attributes?.[c],o=Object.keys({...s.attributes,
 ...e.attributes}).filter(c=>!n(c)),a={...i,attributes:B(i.attributes,n)},d=o.map(c=>i.attributes?.[c]);["muted","mutedUn\
-tilMillis","notificationLevel"].some(r)?(e.muted||!s.mutedUntilMillis)&&d.push(i.muted):Object.assign(a,_i);for(let c of[
+tilMillis","notificationLevel"].some(r)?(e.muted||!s.mutedUntilMillis)&&d.push(i.muted):Object.assign(a,Ti);for(let c of[
 "pinned","markedUnread"])r(c)?(c==="pinned"||e.markedUnread)&&d.push(i[c]):a[c]=void 0;let l=d.filter(c=>c===void 0).length;
 return e.settingsVersion>=(s.settingsVersion??0)+l+2?t:{settings:a}}function sh(s,e){let{unreadFrom:t=0,...i}=s.attempted??
 {};(s.rewound?t===0:s.freshRead)||((!s.rewound||s.read<t)&&(s.read=e,s.unsentRead=void 0),s.readAcked=Math.min(e,s.read),
@@ -729,7 +729,7 @@ e)}takeDialogsChanged({access:e}){this.link.resync(),e&&(this.link.grants++,this
 ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.doubt===x.NoDoubt||this.#t.refused):!0}};function ah(s){return B(
 {exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,
 hiddenBefore:m(s.hidden_before_seq_id),timed:!!s.muted_until||void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&
-li.find(e=>ps[e]===s.notification_level),joinedMillis:D(s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}
+li.find(e=>fs[e]===s.notification_level),joinedMillis:D(s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}
 function dh({digest:s,preview:e,last_seq_id:t}){return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,Zr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
 clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=lh)){this.ledger.account.
 offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=0}}#t(e,t){let i=ft(
@@ -739,10 +739,10 @@ let e=this.ledger.clusterMillis(),t=new Set(this.ledger.touched),i=r=>this.#e=Ma
 n.id,o.id)))this.ledger.timelines.has(r.id)&&(await this.#s(r),await this.timers.reviewTimers(r),i(r.expiryDue));for(let r of this.
 outbox.operations){let n=this.#i(r);!n||r.state==="sending"||(this.ledger.hasPassed(n)?this.outbox.remove(r):i(n))}this.#e<
 1/0&&this.ledger.wakeAt(this.ledger.now+Math.min(this.#e-e,ch))}#i(e){let t=this.ledger.timelines.get(e.timeline);return e.
-kind!=="edit"||!ge(t)?e.expiresMillis:e.target<=(t.expired??0)?Ii(e.expiresMillis,ft(t,t.expiredMillis)):e.expiresMillis??
+kind!=="edit"||!ge(t)?e.expiresMillis:e.target<=(t.expired??0)?Li(e.expiresMillis,ft(t,t.expiredMillis)):e.expiresMillis??
 ft(t,this.ledger.clusterMillis(e.sinceMillis))}async#s(e){if(e.expiryDue=1/0,this.#n(e),e.expired&&!e.withheld.until&&!this.
 ledger.hasPassed(ft(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=void 0,e.stale=e.unseen=!0,
-Si(e)),!ge(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(e,i))break;t=i}e.newest&&
+Oi(e)),!ge(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(e,i))break;t=i}e.newest&&
 this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,De(e,It)),t&&this.#r(e,u(t),D(t.server_time))}#n(e){
 let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#r(e,t.last,t.millis),t.last=0),this.ledger.hasPassed(
 t.until)&&(t.until=void 0,this.ledger.change(e.id)),e.expiryDue=Math.min(e.expiryDue,t.until??1/0)}#r(e,t,i){let r=f(1,t);
@@ -765,9 +765,9 @@ t&&Lt(e),(t||e.newest)&&(e.previewAt=void 0),e.expiryDue=Math.min(e.expiryDue,e.
 hh&&t>=j(e);i++){let r=Dr(e,t);if(r){t=r.first-1;continue}let n=await this.ledger.get(e,t--);if(!n||this.ledger.mayPreview(
 e,n))return e.newest=n,!!n}return t<j(e)}async#i(e){e.blankMillis=void 0;for(let t of e.blanks??[])for(let i of await this.
 ledger.read(e,t))this.ledger.hasPassed(Ct(i))?e.blankMillis=Math.max(e.blankMillis??0,Ct(i)):(this.ledger.drop(e,R(u(i))),
-tt(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},Si(e),e.views.void=[],He(e,()=>[]),e.unsummed=e.
-intervals}};var Gi=s=>Rt(s)===wi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),tn=s=>[cs,
-ls,wi].map(e=>s.filter(t=>Rt(t)===e)).filter(e=>e.length>0);var ei=s=>s.announced-s.complete,sn=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
+tt(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},Oi(e),e.views.void=[],He(e,()=>[]),e.unsummed=e.
+intervals}};var Hi=s=>Rt(s)===vi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),tn=s=>[ls,
+ds,vi].map(e=>s.filter(t=>Rt(t)===e)).filter(e=>e.length>0);var ei=s=>s.announced-s.complete,sn=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
 Ce(this.ledger,e)&&this.link.awaitsSync(),i=e.channel&&!Ce(this.ledger,e);return e.priority===k.Background&&(t||!i&&!this.
 link.hasWholeInbox())&&Et(e).length===0}allot(e){let{maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.
 catchesUp()&&Ce(this.ledger,n)&&!q(n)&&!n.refused&&ei(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
@@ -781,12 +781,12 @@ ledger.timelines.values())t.newestMillis=Math.max(t.newestMillis,await this.#t(r
 newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return D((await this.ledger.get(e,Yt(e)))?.server_time)}};var mh=16,fh=6e5,tl=s=>s.activityMillis+(s.subscribed?fh:0),rn=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
 t)||this.has(t)||(this.#e.push(t),this.#e.length<=mh))continue;let i=this.#e.sort((r,n)=>tl(n)-tl(r)).pop();i.unwatched&&
-this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Gi(e)&&
+this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Hi(e)&&
 this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var ph=256,aa=1e3,il=8,gh=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],nn=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}#e=0;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=this.#t(
 e).slice(0,ph),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:m(r[l].after_seq_id),stored:Yt(
-d)}));this.ledger.stats.pulls++;let o=ji(i),a={reader:this.ledger.config.user,limit:aa,have:r};this.link.ask("pull",{sync:a},
+d)}));this.ledger.stats.pulls++;let o=qi(i),a={reader:this.ledger.config.user,limit:aa,have:r};this.link.ask("pull",{sync:a},
 async({sync:d,problem:l})=>{if(d)return this.#n(n,o,d);let c=i.find(({id:h})=>h===l?.metadata?.timeline);if(!c)return this.
 link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.
 refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=tn(
@@ -804,7 +804,7 @@ stream.fill(o,l,a?.previous_digest);for(let c of l)await this.stream.take(o,{mes
 i).has_more&&se(o)}for(let{t:n}of e)this.holes.endPull(n)}};var bh=256,sl=32,rl=8,yh=1e3,on=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}#e=new Set;#t=0;#i;reset(){
 this.#e.clear(),this.#t=0,this.#i=void 0}opens({id:e,priority:t}){let i=t===k.OnScreen&&this.ledger.isConversation(e)&&!this.
 ledger.isFeed(e);return this.link.v2&&i&&(this.#e.has(e)||this.#e.size<sl)}lacks(e){let t=e.priority===k.Background;return e.
-unfollowable||e.allowance||t&&!this.channels.has(e)||Gi(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==
+unfollowable||e.allowance||t&&!this.channels.has(e)||Hi(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==
 t||e.withoutReactions!==this.#s(e):!t||!this.link.awaitsSync()&&!q(e)&&e.announced<=e.complete}#s(e){return!!e.quietReactions&&
 this.link.catchesUp()&&(e.priority!==k.OnScreen||this.opens(e))}#n(e){e.views.owedTo>e.views.toldTo&&ut(e),e.views.owedTo=
 0,e.withoutReactions=this.#s(e),e.unwatched=e.priority===k.Background,e.getsCounts=e.withoutReactions&&this.#e.has(e.id);
@@ -823,14 +823,14 @@ unfollow(e);let t=this.link.unfollowed.shift();this.#e.delete(t),this.link.ask("
 if(e.subscribed=!1,this.#e.delete(e.id),e.channel&&this.link.resync(),!e.left){if(e.role&&!e.resubscribed&&t.title==="PE\
 RMISSION_DENIED"){e.resubscribed=!0;return}e.unfollowable=this.link.failedFor(e,t),this.link.live||=e.unfollowable&&e.id===
 this.ledger.inbox}}#a(){this.link.unfollowed=this.link.unfollowed.filter(e=>!this.ledger.timelines.get(e)?.subscribed)}#d(e,t){
-this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var vh=16,wh=6e4,Os=s=>({count:m(s?.count),last:m(s?.last_seq_id),read:m(s?.read_seq_id),unread:m(s?.unread),firstUnread:m(
-s?.first_unread_seq_id)}),dn=s=>({seq:s,at:0,reactions:[],replies:Os()}),an=class{constructor(e){this.ledger=e}storeSelection(e,t){
+this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var vh=16,wh=6e4,Ms=s=>({count:m(s?.count),last:m(s?.last_seq_id),read:m(s?.read_seq_id),unread:m(s?.unread),firstUnread:m(
+s?.first_unread_seq_id)}),dn=s=>({seq:s,at:0,reactions:[],replies:Ms()}),an=class{constructor(e){this.ledger=e}storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>wh,n=i.slice(0,-vh).filter(r);for(let{tag:a}of n)a!==
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!Vt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=R(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
-O(e.views.fresh.summaries,i)),e.untold=_(e.untold,f(1,i.last)),e.threads&&!Wi(this.ledger,t)&&(e.views.fresh.replies=O(e.
-views.fresh.replies,i)),Cr(e,t),He(e,n=>!n.tag||us(n,t)?n.gaps:O(n.gaps,i)),L(t)&&!t.revision?.redacted&&await this.#e(e,
-L(t),u(t));let r=H(t);r&&ea(e,i),r&&C(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),Ti(t)&&await this.#t(
+O(e.views.fresh.summaries,i)),e.untold=_(e.untold,f(1,i.last)),e.threads&&!Bi(this.ledger,t)&&(e.views.fresh.replies=O(e.
+views.fresh.replies,i)),Cr(e,t),He(e,n=>!n.tag||cs(n,t)?n.gaps:O(n.gaps,i)),L(t)&&!t.revision?.redacted&&await this.#e(e,
+L(t),u(t));let r=H(t);r&&ea(e,i),r&&C(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),xi(t)&&await this.#t(
 e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=O(e.views.replied,R(t)),He(e,n=>n.
 tag?n.gaps:_(n.gaps,R(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||ve(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
@@ -839,8 +839,8 @@ e,{})),He(e,r=>r.withoutReplies?r.gaps:O(r.gaps,t))}takeReactions(e,t,i){return 
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:m(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,L(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
 (i.count--,i.unread>0&&u(t)>=i.firstUnread&&C(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
-let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>Vt(a,{})||!us(a,i)||t.expired;He(e,a=>n(a)?a.gaps:_(a.gaps,
-r));let o=await this.ledger.get(e,r.first);(!o||qi(o)||m(o.revision?.revision)+1!==m(t.revision))&&Si(e),Cr(e,o),Cr(e,i)}readSummaries(e,{
+let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>Vt(a,{})||!cs(a,i)||t.expired;He(e,a=>n(a)?a.gaps:_(a.gaps,
+r));let o=await this.ledger.get(e,r.first);(!o||Ii(o)||m(o.revision?.revision)+1!==m(t.revision))&&Oi(e),Cr(e,o),Cr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,Ot(e.id,t),Ot(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
 let r=Ot(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=dn(t);n?a=JSON.
 parse(n):o||(a=(await this.readSummaries(e,R(t)))[0]??a),await i(a),e.views.void=_(e.views.void,R(t)),this.ledger.batch.
@@ -848,7 +848,7 @@ puts.set(r,JSON.stringify(a))}#i(e,t,i){return e.views.reacted=t,this.changeSumm
 0)&&da(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
 ledger.deleteKey(Ot(e.id,l)),a.summaries=_(a.summaries,R(l)),w(o.summaries,l)&&w(e.intervals,l)&&(n.summaries=O(n.summaries,
 R(l)),e.unsummed&&=_(e.unsummed,R(l))),w(o.replies,l)&&(n.replies=O(n.replies,R(l)));for(let l of i){let c=(l.reactions??
-[]).map(y=>({key:y.key,count:m(y.count),own:!!y.own})),h=Os(l.replies),{following:p}=l;await this.changeSummary(e,u(l),y=>Object.
+[]).map(y=>({key:y.key,count:m(y.count),own:!!y.own})),h=Ms(l.replies),{following:p}=l;await this.changeSummary(e,u(l),y=>Object.
 assign(y,{at:r,reactions:c,replies:h,following:p}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
 void:[],reactions:[]},{gaps:c}=ie(e,t),h=ie(e,{}).gaps,p=new Map,y=new Set,T=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
@@ -856,11 +856,11 @@ let{next:U}=l,de=w(c,U)??w(h,U)??w(e.views.void,U);if(de){l.next=a?de.last+1:de.
 !w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,T),Fe=a?f(U,kh(e.intervals,U,je)):f(yd(
 e.intervals,U,je),U),ze=await this.ledger.read(e,Fe);for(let fe of ze)p.set(u(fe),fe);let st=ze.some(ve)?await this.readSummaries(
 e,Fe):[];for(let fe of st)fe.replies.count>0&&y.add(fe.seq)}let A=p.get(U);if(A.revises?.expired||ve(A)&&!y.has(U)){l.void=
-O(l.void,R(U)),l.next+=o,T++;continue}let ee=us(t,A),le=ee&&this.ledger.isMessage(A),qe=ee&&(be(A)||t.tag);if(!ee&&l.passed>=
+O(l.void,R(U)),l.next+=o,T++;continue}let ee=cs(t,A),le=ee&&this.ledger.isMessage(A),qe=ee&&(be(A)||t.tag);if(!ee&&l.passed>=
 n||l.lacks===0&&(le||qe))break;le&&l.messages.push(A),!ee&&H(A)&&(l.reactions=O(l.reactions,R(U))),l.next+=o,qe?l.lacks--:
-(l.passed++,ee&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<j(e))return Os();let r={
-...i,read:Math.max(i.read,Pi(e,t),Te(t)&&Ri(e))},n=Math.max(r.read+1,j(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
-readBack(e,{tag:t},f(n,i.last),1/0,1/0),a=o.messages.filter(d=>Bi(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
+(l.passed++,ee&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<j(e))return Ms();let r={
+...i,read:Math.max(i.read,Si(e,t),Te(t)&&Pi(e))},n=Math.max(r.read+1,j(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
+readBack(e,{tag:t},f(n,i.last),1/0,1/0),a=o.messages.filter(d=>Ni(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
 firstUnread:u(a[0])}}};function kh(s,e,t){for(let i of Se(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function da(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
 s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var xh=200,cn=256,ln=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
@@ -901,7 +901,7 @@ link.resync()}}}#r(e){e.lowers?e.dialog={...e.dialog,rewinds:(e.dialog?.rewinds?
 let t=this.ledger.change(e);!t||!this.ledger.mayHaveDialog(e)||(t.uncounted=!0,(!t.dialog?.exists||t.dialog.markedUnread&&
 t.unsent?.markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+xh,this.ledger.isDue(this.#e)?
 (this.#e=void 0,!0):!1}};function nl(s,e){e>s.read||(s.read=e-1,s.lowers=e<=s.readAcked,s.readAcked=Math.min(s.readAcked,
-s.read),s.unsentRead&&=Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,Di(s,{unreadFrom:e}),s.uncounted=!0)}function Th(s,e,t,i){
+s.read),s.unsentRead&&=Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,Ri(s,{unreadFrom:e}),s.uncounted=!0)}function Th(s,e,t,i){
 let r=m(t.read_seq_id),n=m(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(m(t.delivered_seq_id),
 s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,m(t.
 main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads=
@@ -910,7 +910,7 @@ main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&
 !e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.length>0&&(this.#i||
 this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(h=>this.#r(h)??[]),n=t>=(this.#t[0]?.
 askAt??1/0),o=this.#i||n||e.some(h=>this.#n(h));this.link.reportAround(it.idle);let a=r.length>0&&this.#s(o||i.length>0),
-d=a?this.#o(r.slice(0,cn)):{};(a||r.length===0)&&(this.link.progress=new Hi);let l=a&&r.length>cn;l&&this.link.reportWithin(
+d=a?this.#o(r.slice(0,cn)):{};(a||r.length===0)&&(this.link.progress=new Wi);let l=a&&r.length>cn;l&&this.link.reportWithin(
 0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){let{unreported:t,reportAt:i}=this.
 link.progress;return this.#t.length>=ol?!1:e||t>=_h||this.ledger.isDue(i)}#n(e){let t=this.ledger.mayHaveDialog(e.id)&&(!e.
 dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&(e.stale||!!e.unsent||t||!!(e.unsentRead&&e.threads?.
@@ -926,15 +926,15 @@ let t=this.#t.find(i=>i.number===m(e.number));t&&(t.failed=e,e.problem&&(this.#t
 e;){let{marks:t,failed:i}=this.#t.shift();for(let r of t.values())r.item.delivered_seq_id&&this.marks.answered("ack stor\
 ed",r,i?.stored),(r.item.read_seq_id??r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var hn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}markTagRead(e,t,i){let r=this.ledger.timelines.get(
 e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=Te(t)?0:ie(r,{tag:t}).count?.read??
-0;n<=Math.max(Pi(r,t),r.views.sentMarks.get(t)??0,o)||(vs(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.unsentTags??
-[],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,ts),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
+0;n<=Math.max(Si(r,t),r.views.sentMarks.get(t)??0,o)||(ys(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.unsentTags??
+[],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,es),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Fr(e,Te(r),n),await this.index.changeSummary(e,Te(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ie(e,{tag:r});o.count?.count&&this.index.storeSelection(
-e,{...o,count:await this.index.shownCount(e,r,o.count)})}vs(e,r=>!t.includes(r)),Dt(e)}};var Ss=s=>s.target||dt(s);async function Ps(s,e,t){if(!Ss(t)||t.targetId||t.reason===V)return;let i=await s.shown(e,Ss(t));
+e,{...o,count:await this.index.shownCount(e,r,o.count)})}ys(e,r=>!t.includes(r)),Dt(e)}};var Os=s=>s.target||dt(s);async function Ss(s,e,t){if(!Os(t)||t.targetId||t.reason===V)return;let i=await s.shown(e,Os(t));
 i&&(t.targetId=i.message_id)}function al(s,e){if(s.target===0){s.attributes=di(s.attributes,u(e));return}s.target=u(e),s.
 expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=di(s.attributes,L(e)))}function dl(s,e){Ye(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function ll(s){return s.expiresAt?{expires_at:s.
-expiresAt}:{timer_seconds:s.timerSeconds}}function $i(s,e){e&&(s.expiresAt=e,s.expiresMillis=Ii(s.expiresMillis,D(e)))}function cl({
+expiresAt}:{timer_seconds:s.timerSeconds}}function Gi(s,e){e&&(s.expiresAt=e,s.expiresMillis=Li(s.expiresMillis,D(e)))}function cl({
 append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||!t.timerSeconds?e?.expires_at:new Date(D(i)+1e3*t.timerSeconds).
 toISOString().slice(0,19)+i.slice(19)}function ul(s,e,t){!Ye(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?
 e.timerSeconds=0:e.timerSeconds=ci(s)||void 0)}var Oh=63,hl=s=>s?at(s):void 0,ml=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,mn=class{constructor(e){
@@ -949,61 +949,61 @@ order:this.nextOrder(),state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:t
 timerSeconds:h,expiresAt:p,expiresMillis:y,targetId:T})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).
 dialog?.joinedMillis??0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(
 Bo(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#a(e),t==="sent"&&Qe(e)){let i=ft(this.ledger.
-timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=Ii(i,D(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
+timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=Li(i,D(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
 this.announce(e)}announce(e){this.#d(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,operation:{
-...e}})}requeue(e){return this.setState(e,e.maybe?"unknown":"queued")}end(e,t){let i=this.ledger.timelines.get(e.timeline);
-hi(i,e)&&(this.ledger.change(i.id).clearedIds=Xt(i.clearedIds,e.id)),e.reason=t,this.setState(e,e.maybe?"unknown":"rejec\
-ted")}remove(e){this.operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#d(e),this.
-ledger.deleteKey(Bo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){e.state===
-"sending"&&(e.state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!=="sent"&&
-rs(i)&&i.target===u(t.revises)&&t.sender===(i.sender??this.ledger.reader)&&await this.#t(e,i,t),t.sender===this.ledger.reader&&
-!t.source&&this.recallWithdrawn(e,t.message_id,u(t)),this.forgetSent(e),i?.seqId===u(t)&&this.operations.includes(i)&&this.
-remove(i),this.#i(e,t)}async#t(e,t,i){let r=t.kind!=="append"||await la(t,i);!r&&(!t.editId||hl(i.client_time)!==hl(t.clientTime))||
-(t.seqId=u(i),t.reason="",delete t.detail,Qe(t)&&ca(e),this.setState(t,"sent"),r||this.editAfter(t))}editAfter(e){if(this.
-operation(e.timeline,e.editId))return;let t={...e,kind:"edit",id:e.editId,target:e.seqId,targetId:e.id,clientTime:"",timerSeconds:void 0};
-this.ledger.config.overwritingEdits||(t.expectedRevision=this.#o(0,t)),this.enqueue(t)}recallWithdrawn(e,t,i){this.keep(
-e,t)&&this.enqueue({kind:"recall",id:`recall-${i}-${this.ledger.now}`,timeline:e.id,target:i,targetId:t})}keep(e,t){let i=!!e.
-withdrawn?.includes(t);return i&&(this.ledger.change(e.id).withdrawn=Xt(e.withdrawn,t)),i}#i(e,t){this.#s(e,t);for(let i of this.
-operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,al(i,t),i.reason===V?this.revive(i):
-this.setState(i,i.state))}#s(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==me||i.sender!==t.sender||(i.seqId=
-u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(e)}endLeaves(e,t){for(let i of this.
-operations)i.kind!=="leave"||i.timeline!==e||(i.joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),this.finish(i))}takeJoin(e,t,i){
-for(let r of this.operations){let n=(r.joinedMillis??0)<t&&(r.joinedMillis||i);r.kind!=="leave"||r.timeline!==e||!n||(r.
-joinedMillis=t,r.reason||t<=this.ledger.clusterMillis(r.sinceMillis)?this.storeOperation(r):r.maybe||r.state==="sending"?
-this.finish(r):this.end(r,Me))}}forgetSent(e){for(let t of this.operations){let{seqId:i}=t;if(t.timeline!==e.id||t.state!==
-"sent"||i>e.complete)continue;Qe(t)&&i>=j(e)&&!w(e.intervals,i)?tt(e,f(i,Ye(t)?i+Oh:i)):this.remove(t)}}awaitsEcho(e){return this.
-operations.some(t=>t.timeline===e.id&&t.state==="sent")}dropSent(e){for(let t of this.operations)t.timeline!==e.id||t.state!==
-"sent"||(Ye(t)&&(t.reason="LEFT"),this.remove(t))}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.seqId=0,
-e.maybe=!0,this.requeue(e))}disconnect(){for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e));
-for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timelines.get(e.timeline))}expire(){let{maxAttempts:e=0,
-maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Oe)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
-t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);if(i?.
-reason){if(i.reason===V)return Ci(this.ledger,e,V);i.reason===lt&&(i.expectedRevision=await this.#r(i)),delete i.restored,
-this.found.delete(i),this.revive(i)}}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.
-ledger.now}))}async prepare(e,t,i){let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p}=t,
-y={kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p};return y.timerSeconds=
-t.timerSeconds??void 0,await Ps(this.ledger,e,y),dl(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){t?.silent&&(e.attributes=
-{[he]:"",...e.attributes});let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&n.target===e.target&&
-!n.reason);e.attributes={[Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&delete e.attributes[Ue];
-let r=m(t?.thread_seq_id)||L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=di(e.attributes,r)),$i(e,t?.expires_at),
-this.ledger.config.overwritingEdits||(e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.ledger.shown(this.
-ledger.timelines.get(e.timeline),e.target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.operations.
-filter(r=>r.state==="sent"&&ml(r,t));return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)
-!ml(e,t)||t.order<=e.order||t.state!=="queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(
-t))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(
-Qo).at(-1)}#d(e){let t=this.ledger.mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.
-maybe:!this.ledger.account.token)&&(this.ledger.change(t.id).dialog=Pe(t.dialog,Qo(e))))}};async function la(s,e){let t=Z(
-{sender:e.sender,client_time:s.clientTime},s),i=s.attributes?.[$t]===void 0?J(e):e;return await ht(i)===await ht(t)}function ca(s){
-s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Sh=400,fn=s=>!!(s.role||s.left||s.audience?.exists),pn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
+...e}})}requeue(e){return this.setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unkno\
+wn":"rejected")}remove(e){this.operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#d(
+e),this.ledger.deleteKey(Bo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){
+e.state==="sending"&&(e.state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!==
+"sent"&&ss(i)&&i.target===u(t.revises)&&t.sender===(i.sender??this.ledger.reader)&&await this.#t(e,i,t),t.sender===this.
+ledger.reader&&!t.source&&this.recallWithdrawn(e,t.message_id,u(t)),this.forgetSent(e),i?.seqId===u(t)&&this.operations.
+includes(i)&&this.remove(i),this.#i(e,t)}async#t(e,t,i){let r=t.kind!=="append"||await la(t,i);!r&&(!t.editId||hl(i.client_time)!==
+hl(t.clientTime))||(t.seqId=u(i),t.reason="",delete t.detail,Qe(t)&&ca(e),this.setState(t,"sent"),r||this.editAfter(t))}editAfter(e){
+if(this.operation(e.timeline,e.editId))return;let t={...e,kind:"edit",id:e.editId,target:e.seqId,targetId:e.id,clientTime:"",
+timerSeconds:void 0};this.ledger.config.overwritingEdits||(t.expectedRevision=this.#o(0,t)),this.enqueue(t)}recallWithdrawn(e,t,i){
+this.keep(e,t)&&this.enqueue({kind:"recall",id:`recall-${i}-${this.ledger.now}`,timeline:e.id,target:i,targetId:t})}keep(e,t){
+let i=!!e.withdrawn?.includes(t);return i&&(this.ledger.change(e.id).withdrawn=Xt(e.withdrawn,t)),i}#i(e,t){this.#s(e,t);
+for(let i of this.operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,al(i,t),i.reason===
+V?this.revive(i):this.setState(i,i.state))}#s(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==me||i.sender!==t.
+sender||(i.seqId=u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(e)}endLeaves(e,t){
+for(let i of this.operations)i.kind!=="leave"||i.timeline!==e||(i.joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),
+this.finish(i))}takeJoin(e,t,i){for(let r of this.operations){let n=(r.joinedMillis??0)<t&&(r.joinedMillis||i);r.kind!==
+"leave"||r.timeline!==e||!n||(r.joinedMillis=t,r.reason||t<=this.ledger.clusterMillis(r.sinceMillis)?this.storeOperation(
+r):r.maybe||r.state==="sending"?this.finish(r):this.end(r,Me))}}forgetSent(e){for(let t of this.operations){let{seqId:i}=t;
+if(t.timeline!==e.id||t.state!=="sent"||i>e.complete)continue;Qe(t)&&i>=j(e)&&!w(e.intervals,i)?tt(e,f(i,Ye(t)?i+Oh:i)):
+this.remove(t)}}awaitsEcho(e){return this.operations.some(t=>t.timeline===e.id&&t.state==="sent")}dropSent(e){for(let t of this.
+operations)t.timeline!==e.id||t.state!=="sent"||(Ye(t)&&(t.reason="LEFT"),this.remove(t))}resendSent(){for(let e of this.
+operations)e.state==="sent"&&(e.seqId=0,e.maybe=!0,this.requeue(e))}disconnect(){for(let e of this.operations)e.state===
+"sending"&&(e.maybe=!0,this.requeue(e));for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timelines.
+get(e.timeline))}expire(){let{maxAttempts:e=0,maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Oe)){
+let r=i.sinceMillis+t;e>0&&i.attempts>=e||t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){
+let i=this.operation(e,t);if(!i?.reason)return;if(i.reason===V)return Di(this.ledger,e,V);i.reason===lt&&(i.expectedRevision=
+await this.#r(i));let{clearedIds:r}=this.ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Xt(r,
+t)),delete i.restored,this.found.delete(i),this.revive(i)}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",
+attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t,i){let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,
+clientTime:h,expectedRevision:p}=t,y={kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p};
+return y.timerSeconds=t.timerSeconds??void 0,await Ss(this.ledger,e,y),dl(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){
+t?.silent&&(e.attributes={[he]:"",...e.attributes});let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&
+n.target===e.target&&!n.reason);e.attributes={[Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&
+delete e.attributes[Ue];let r=m(t?.thread_seq_id)||L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=di(e.attributes,
+r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||(e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.
+ledger.shown(this.ledger.timelines.get(e.timeline),e.target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.
+operations.filter(r=>r.state==="sent"&&ml(r,t));return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.
+operations)!ml(e,t)||t.order<=e.order||t.state!=="queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,
+this.storeOperation(t))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.
+filter(t).map(Qo).at(-1)}#d(e){let t=this.ledger.mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.
+exists?!e.maybe:!this.ledger.account.token)&&(this.ledger.change(t.id).dialog=Pe(t.dialog,Qo(e))))}};async function la(s,e){
+let t=Z({sender:e.sender,client_time:s.clientTime},s),i=s.attributes?.[$t]===void 0?J(e):e;return await ht(i)===await ht(
+t)}function ca(s){s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Sh=400,fn=s=>!!(s.role||s.left||s.audience?.exists),pn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){this.#e.
 clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=m((t??i)?.participants_version),
 o=n?"participants":"version",a=n||(t?.inboxes?m(t.recipients_version):0);if(n&&(this.link.hashes=!0),a>0&&a!==r[o]){this.
 ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!r.hash;d!==!!r.outdated&&(this.ledger.change(
 e.id).audience={...r,outdated:d})}needsAudience(e){return fn(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
-e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&mi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
+e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&hi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
 timeline:e.id,page_size:Sh}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("audience",i,async({list_participants:r,
 participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==x.Restored&&this.#i(
-this.ledger.change(e.id),n||await Ph(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&mi(o)),
+this.ledger.change(e.id),n||await Ph(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&hi(o)),
 n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(
 o):this.outbox.end(o,Je);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||this.#t!==e},i&&(e.audience.
 participants=m(i.conversation?.version)),m(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){
@@ -1012,7 +1012,7 @@ revive(e),!Qe(e)||e.reason||!fn(t))continue;let i=this.link.v2&&e.kind==="append
 t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.ledger.timelines.values())e.audience&&={exists:!!e.audience.
 exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function Ph(s){if(!s||s.next_page_token)return"";let e=(s.
 participants??[]).map(t=>`${t.user} ${m(t.first_seq_id)} ${D(t.joined_at)}
-`);return Li(e.join("")||String(m(s.recipients_version)))}var gn=(s,e)=>C(e?.sender)===s.config.user,bn=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+`);return Ei(e.join("")||String(m(s.recipients_version)))}var gn=(s,e)=>C(e?.sender)===s.config.user,bn=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n;this.recalls=[];this.writes=[];this.#e=new Map;this.#t=new Map}#e;#t;async takeEntry(e){let{t}=this,i=u(e.
 revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,m(e.revises.revision)-1),!(!e.revises.redacted||!gn(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await yn(this.ledger,t,i),reason:i>this.equal?V:""})}async takeMessage(e){
@@ -1020,7 +1020,7 @@ let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=gn(this.ledger,e)&&H(e
 T=>dt(T)!==o.target||H(T)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!gn(
 this.ledger,e)&&!gn(this.ledger,n))return;r<=i?this.recalls.push(await yn(this.ledger,t,r)):this.#i(e);return}let{type:a,
 payload:d,attributes:l}=e,c=ft(t,D(e.server_time)),h={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
-maybe:!0,restored:fn(t),expiresMillis:c};$i(h,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
+maybe:!0,restored:fn(t),expiresMillis:c};Gi(h,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
 reader){if(!this.ledger.account.former?.includes(p))return;h.sender=p,h.reason=me}if(r>i)ul(t,h,e),this.writes.push({...h,
 clientTime:e.client_time});else{let T=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...h,
 kind:"edit",id:y,target:r,expectedRevision:T})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
@@ -1030,17 +1030,17 @@ remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.ki
 get(e.target);if(e.target>t&&r&&r.reason!==me)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
 outbox.remove(e);else if(e.target<=t&&n!==void 0){if(this.writes=this.writes.filter(o=>o!==r),e.expectedRevision===void 0)
 return;e.expectedRevision=n+Math.max(0,e.expectedRevision-m(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function yn(s,e,t){
-return{kind:"recall",id:await Li(`${s.reader} ${s.account.history} ${t}
+return{kind:"recall",id:await Ei(`${s.reader} ${s.account.history} ${t}
 `),timeline:e.id,target:t,restored:!0}}var vn=class{constructor(e,t){this.ledger=e;this.outbox=t}async lostOperations(e,t,i){let r=new bn(this.ledger,this.outbox,
 e,t,i),n=(await this.ledger.read(e,f(Math.max(1,i)))).filter(o=>!o.source);for(let o of n)u(o)>t&&u(o.revises)>0&&await r.
 takeEntry(o);for(let o of n)o.revises||await r.takeMessage(o);for(let o of this.outbox.operations)o.timeline!==e.id||o.adrift||
-(await Ps(this.ledger,e,o),o.target>0&&o.state!=="sending"&&o.state!=="sent"&&await r.adapt(o));for(let o of r.writes)await Ps(
-this.ledger,e,o),o.adrift=!!o.targetId&&Ss(o)>t,!o.adrift&&dt(o)>t&&(o.reason=V);return[...r.recalls,...r.writes.filter(
-o=>!this.ledger.hasPassed(o.expiresMillis))]}#e(e,t){if(!e.targetId||Ss(e)<=t)return this.outbox.end(e,V);e.adrift=!0,this.
+(await Ss(this.ledger,e,o),o.target>0&&o.state!=="sending"&&o.state!=="sent"&&await r.adapt(o));for(let o of r.writes)await Ss(
+this.ledger,e,o),o.adrift=!!o.targetId&&Os(o)>t,!o.adrift&&dt(o)>t&&(o.reason=V);return[...r.recalls,...r.writes.filter(
+o=>!this.ledger.hasPassed(o.expiresMillis))]}#e(e,t){if(!e.targetId||Os(e)<=t)return this.outbox.end(e,V);e.adrift=!0,this.
 outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.
 reason===V||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){for(let i of this.
-outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===V||dt(i)>t&&this.#e(i,t);vs(e,i=>i.read<=t),Jt(e,i=>i.
-root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),ys(e,t),e.quietRun=void 0,this.ledger.dropSummaries(
+outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===V||dt(i)>t&&this.#e(i,t);ys(e,i=>i.read<=t),Jt(e,i=>i.
+root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),bs(e,t),e.quietRun=void 0,this.ledger.dropSummaries(
 e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===e.id&&Oe(n)&&t.length>
 0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=!!n.maybe,n.sender&&
 (o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(o,n.reason||i):this.
@@ -1048,7 +1048,7 @@ outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remo
 n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=Xt(e.recalled,t.message_id),
 t.revision?.redacted||this.repeat(e,[await yn(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.ledger.account.
 quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.account.missed)this.ledger.setQuit(e,!1);else if(this.ledger.
-account.restored){let t=await Li(`${this.ledger.reader} ${this.ledger.account.history}
+account.restored){let t=await Ei(`${this.ledger.reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,f(1,t-1))).find(n=>D(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
@@ -1056,9 +1056,9 @@ lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Je)}};va
 find(n=>n.message_id===t)}function kn(s,e){let t=e.kind==="edit"&&!e.target?s.operation(e.timeline,e.targetId):void 0;return t&&
 Ye(t)?t:void 0}function fl(s,e){return v(!!e,"targetId","must be the id of a message in the outbox, or among the newest \
 stored ones"),{...s,target:u(e)}}var pl=s=>Z({silent:he in s.attributes},s);async function gl(s,e,t){Object.assign(e,Z({},
-t)),rs(e)&&(e.editId=t.id),["",Je,me,V].includes(e.reason)?s.announce(e):await s.retry(e.timeline,e.id),e.state==="sent"&&
+t)),ss(e)&&(e.editId=t.id),["",Je,me,V].includes(e.reason)?s.announce(e):await s.retry(e.timeline,e.id),e.state==="sent"&&
 s.editAfter(e)}function bl(s,e){let t=e?.metadata?.differs?.split(",").some(i=>i==="sender"||i==="client_time");return s.
-editId&&e?.title==="MESSAGE_ID_CONFLICT"&&!t?m(e.metadata?.seq_id):0}function yl(s,e,t){let i=rs(t)&&Mt(t)&&!t.sender&&t.
+editId&&e?.title==="MESSAGE_ID_CONFLICT"&&!t?m(e.metadata?.seq_id):0}function yl(s,e,t){let i=ss(t)&&Mt(t)&&!t.sender&&t.
 timeline!==s.settings;if(e.discard(t),!i)return;let r=e.operation(t.timeline,t.editId);r&&e.discard(r);let n=s.change(t.
 timeline);n.withdrawn=Zt(n.withdrawn,t.id),t.state==="sent"&&e.recallWithdrawn(n,t.id,t.seqId)}var Dh=100;function wl(s,e){let{attributes:t}=J(s);return(s.type??"")===(e.type??"")&&(s.payload??"")===(e.payload??"")&&
 Object.entries(J(e).attributes??{}).every(([i,r])=>(t?.[i]??"")===r)}var vl=s=>Object.keys(J(s).attributes??{}).length,kl=(s,e)=>wl(
@@ -1075,7 +1075,7 @@ this.ledger.account))return;let e=Ih;this.#i((t,i)=>{let r=Bt(i.payload)+te(i.ty
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==x.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
 let n=this.ledger.timelines.get(r.timeline);if(!Oe(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
-r,o)||!e(n,r))i.add(n);else if(mi(r)&&(n.left||n.refused))this.outbox.end(r,Je);else if(mi(r)||r.adrift&&this.#n(r)||this.#r(
+r,o)||!e(n,r))i.add(n);else if(hi(r)&&(n.left||n.refused))this.outbox.end(r,Je);else if(hi(r)||r.adrift&&this.#n(r)||this.#r(
 r))i.add(n);else if(r.adrift)this.outbox.end(r,V);else{if(!this.#o(t,r))return;t.push(r),this.#a(n,r,o)}}}#s(e,t){return!t||
 this.link.v2&&e.kind==="append"&&t.kind==="append"&&t.order<e.order}#n(e){let t=this.outbox.operation(e.timeline,e.targetId);
 return!!t&&!t.reason&&(t.order<e.order||!Oe(t))}#r(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e,t){
@@ -1092,15 +1092,15 @@ void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{...t,seq_i
 let{append:r,revise:n,set_participants:o,problem:a}=t;if(e.state!=="sending")return;let d=bl(e,a),l=d||u(r??n);if(o)this.
 ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(Tl(this.ledger,e,a?.title))this.outbox.finish(e);else if(e.kind===
 "append"&&e.expiresAt&&a?.title==="REDACTED")this.outbox.remove(e);else if(l>0){let c=this.ledger.change(e.timeline);e.seqId=
-l,c.announced=Math.max(c.announced,l),$i(e,cl(t,e)),this.outbox.setState(e,"sent"),(i||d)&&this.outbox.editAfter(e),this.
+l,c.announced=Math.max(c.announced,l),Gi(e,cl(t,e)),this.outbox.setState(e,"sent"),(i||d)&&this.outbox.editAfter(e),this.
 outbox.forgetSent(c)}else this.link.wasHeldBack(a)?(e.attempts--,this.link.recover(a),this.outbox.requeue(e)):I(a)?(e.maybe||=
 !a||Ht(a),e.kind==="leave"&&this.link.doubtOutcome(a),this.link.pauseOutbox(a),this.outbox.requeue(e)):i?this.outbox.requeue(
 e):(a?.title===lt&&this.ledger.change(e.timeline),e.maybe&&=a?.title!=="MESSAGE_ID_CONFLICT"&&a?.title!==lt,a?.detail&&(e.
 detail=a.detail),this.outbox.end(e,a?.title??""))}};function qh(s,e,{append:t,echo:i={}}){let{fan_out:r,timer_seconds:n,
-expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},h=ws({...a,seq_id:d,server_time:l,digest:c,silent:!!i.silent},
+expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},h=vs({...a,seq_id:d,server_time:l,digest:c,silent:!!i.silent},
 i);return m(i.inbox_seq_id)===0?h:{...h,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,server_time:i.inbox_server_time??
 l,source:{timeline:h.timeline,seq_id:d,digest:c,gone:!1}}}var jh=900,Tn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
-o}#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await Ei(e.id)]]);e.complete>0&&e.digest&&t.set(e.complete,e.digest);
+o}#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await Ai(e.id)]]);e.complete>0&&e.digest&&t.set(e.complete,e.digest);
 let i=e.intervals.at(-1)?.last;i&&t.set(i,(await this.ledger.get(e,i)).digest);let r=e.intervals[0]?.first??1/0;for(let d=0,
 l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await this.ledger.get(e,l);c&&t.set(l,c.digest)}let n=this.#e.
 get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/jh)+1;for(let[d,l]of o.entries())(d%a===0||d===o.length-
@@ -1139,9 +1139,9 @@ ng");let o=Number.isInteger(r)&&r>=0&&r<=Uh;v(o,"mutedUntilMillis","must be a wh
 let a=zt(i.unsent,t);if(!B(t.attributes))return a;v(t.attributes[""]===void 0,"attributes","must not have an empty key");
 let d=Object.entries(Pe(i.dialog,a).attributes??{}).flat();for(let l of[d,Ml(e,a).remove_attributes])for(let c of[...l,l.
 join("")])Ne("attributes",c,Nh);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
-B({...t.unsent,..._i}))}#i(e){if(e.left)return{};let t=B(Pe(Pe(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
+B({...t.unsent,...Ti}))}#i(e){if(e.left)return{};let t=B(Pe(Pe(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
-now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,_i)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
+now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,Ti)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
 if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of this.ledger.timelines.values())Jo(this.#i(
 t),t)||this.ledger.change(t.id)}}settleDialog(e){let{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,markedUnread:o,
 attributes:a,direct:d,hiddenBefore:l=0}=this.#i(e);Object.assign(e,{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,
@@ -1149,27 +1149,27 @@ markedUnread:o,direct:d});let c=B(a);JSON.stringify(c)!==JSON.stringify(e.dialog
 this.ledger.isSynced(e)&&!e.left;let h=Math.max(e.hiddenAt??0,l),p=h>(e.revived??0)&&(h>=j(e)||this.ledger.account.terms),
 y=h>=e.floor&&!!e.clearedIds?.includes(e.newest?.message_id??"");e.hidden=e.unread===0&&(y||p&&u(e.newest)<=(e.hiddenTo??
 0))||void 0}mayUpdate(e){return!this.link.awaitsSync()&&!e.unsettable&&!$e(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){
-let t=e.slice(0,Bh).map(n=>[n,n.unsent]);for(let[n,o]of t)this.link.attempt(n,{settings:o});let i=ji(e),r={user:this.ledger.
+let t=e.slice(0,Bh).map(n=>[n,n.unsent]);for(let[n,o]of t)this.link.attempt(n,{settings:o});let i=qi(e),r={user:this.ledger.
 config.user,partial_success:!0,updates:t.map(([n,o])=>Ml(n.id,o))};this.link.ask("ack read",{update_dialogs:r},({update_dialogs:n,
 problem:o})=>{if(!n&&I(o))return this.link.pauseOutbox(o);for(let[a,d]of t){let l=o?.title??n?.failed?.find(c=>c.timeline===
 a.id)?.error?.reason;this.ledger.change(a.id)!==a||l&&!i(a.id)||this.#n(a,d,l)}})}#s(e,t){let{markedUnread:i,mutedUntilMillis:r,
 settingsVersion:n=0}=e.dialog??{};i||r||t.mutedUntilMillis?this.link.resync():e.dialog={...e.dialog,settingsVersion:n+1}}#n(e,t,i){
 if(!i&&Rr(e.dialog,t)&&this.#s(e,t),i?this.ledger.emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=Pe(e.dialog,t),
 !i&&t.mutedUntilMillis&&(this.link.resync(),t.mutedUntilMillis<=this.ledger.now&&(e.dialog=Pe(e.dialog,{muted:!1}))),i===
-"PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=Mi(e.unsent,i&&t.attributes?{attributes:t.attributes}:t)}};function Ml(s,e){
-let t=e.notificationLevel&&ps[e.notificationLevel];return{...t?{notification_level:t}:{muted:e.muted},timeline:s,pinned:e.
+"PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=_i(e.unsent,i&&t.attributes?{attributes:t.attributes}:t)}};function Ml(s,e){
+let t=e.notificationLevel&&fs[e.notificationLevel];return{...t?{notification_level:t}:{muted:e.muted},timeline:s,pinned:e.
 pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).toISOString():void 0,set_attributes:Pe(
 {},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(i=>!e.attributes[i]).sort(W)}}var Ol=1024,Mn=s=>!!s.bytes||s.intervals.length===0,On=s=>s.reduce((e,t)=>e+Ze(t.timeline??"",0).length+JSON.stringify(t).
 length,0);async function Sn(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Ol){let o=await s.scan(Ze(e,n),
 Ze(e,Math.min(r.last,n+Ol-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Sl(s,e,t){let i=e.saved?.intervals??
 [];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(R).reduce(
-O,gr(i,e.intervals));e.bytes=(e.bytes??0)+On(t)-await Sn(s,e.id,n)}}var Rl=1024,Wh=4096,Hh=256,Dl=16,Pl=128;function Rs(s,e,t){s.drop(s.change(e.id),t),e.wanted=_(e.wanted,t),e.quietReactions&&
+O,gr(i,e.intervals));e.bytes=(e.bytes??0)+On(t)-await Sn(s,e.id,n)}}var Rl=1024,Wh=4096,Hh=256,Dl=16,Pl=128;function Ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=_(e.wanted,t),e.quietReactions&&
 (e.intervals[0]?.first??1/0)>t.last&&He(e,i=>_(i.gaps,f(1,t.last)))}async function Cl(s,e,t,i){let r=Math.max(e.pruned??
 0,e.intervals[0]?.first??1/0)+1,n=r+Hh-1;if(n>t)return;let o=[];for(let a of await s.read(e,f(r,n))){let d=u(a);s.refersToConversation(
 a)&&d%Wh>0&&w(i,d)&&(o=O(o,R(d)))}for(let a of o){let d=a.last-a.first+1>=Dl;(!w(e.intervals,a.first-1)||d&&await Gh(s,e))&&
-Rs(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Gh(s,e){if(e.intervals.length<=Pl)return!0;for(let t of e.
+Ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Gh(s,e){if(e.intervals.length<=Pl)return!0;for(let t of e.
 intervals.slice(1,Pl/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Dl)&&(await s.read(e,t)).every(i=>s.refersToConversation(
-i)||s.isParticipation(i)))return Rs(s,e,t),!0;return!1}var $h=1024,Vh=64,Al=1e4,Pn=class{constructor(e,t){this.ledger=e;this.link=t;this.consumed=new Set;this.#e=[];this.#t=!1}#e;#t;keepWindow(e,{
+i)||s.isParticipation(i)))return Ps(s,e,t),!0;return!1}var $h=1024,Vh=64,Al=1e4,Pn=class{constructor(e,t){this.ledger=e;this.link=t;this.consumed=new Set;this.#e=[];this.#t=!1}#e;#t;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete,l=Math.min(e.around||e.last||d,d),c=n?Math.
 min(l,a[0]??l):1,h=(!e.last||e.last>d)&&!o,p=h?d:Math.max(l,...a.slice(-1)),y=f(c,p),T=e.tag?a.map(R):void 0;this.#i({timeline:t.
 id,view:JSON.stringify(e),read:y,tagged:T,loading:r,grows:h})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
@@ -1184,7 +1184,7 @@ this.ledger.isDue(i.seeBy)||(t=Math.min(t,i.read.last)));return t}#r(e){if(this.
 !this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(_,Se(e.intervals,
 f(1,Math.min(this.#s(e),this.#n(e)))))}#o(e){let t=this.#e.filter(r=>r.timeline===e.id&&r.loading),i=e.views.pages.length>
 0||Et(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Al,r.loading=i||!this.ledger.isDue(r.lookBy);return t.
-some(r=>r.loading)}evict(e){Rs(this.ledger,e,f(1,this.#s(e)))}async review(){if(!this.link.up||!this.link.greeted)return;
+some(r=>r.loading)}evict(e){Ps(this.ledger,e,f(1,this.#s(e)))}async review(){if(!this.link.up||!this.link.greeted)return;
 let e=this.ledger.timelines.get(this.ledger.inbox);this.objection(e)||await Cl(this.ledger,e,this.#s(e),this.#r(e)),this.
 ledger.config.maxStoreBytes&&await this.#a(this.ledger.config.maxStoreBytes)}async#a(e){let t=0;for(let n of this.ledger.
 timelines.values()){if(!Mn(n)&&!this.ledger.touched.has(n))return this.ledger.change(n.id).bytes=await Sn(this.ledger.store,
@@ -1194,24 +1194,24 @@ ledger.writtenIn(n)));(this.#t||r>0&&t+r>e)&&this.ledger.wakeAt(this.ledger.now)
 values()].filter(i=>i.bytes);for(let i of t.sort((r,n)=>n.bytes-r.bytes||W(r.id,n.id))){let r=this.#r(i),[n]=r;if(!n&&this.#n(
 i)<i.complete)return!1;if(!n)continue;if(this.#o(i)){if(e<=this.ledger.config.maxStoreBytes/5)return!1;continue}let o=n.
 first;e=Math.min(e,i.bytes/2);let a=gr(i.intervals,r).find(d=>d.first>n.first)?.first??1/0;for(let d of await this.ledger.
-read(i,f(n.first,Math.min(a,n.first+$h)-1)))if(o=u(d),e-=On([d]),e<=0)break;return Rs(this.ledger,i,f(n.first,o)),!0}return!1}};var zh="push";function Rn(s,e,t){s.unknownSources.delete(e),s.hasDialog.set(e,t||!!s.hasDialog.get(e))}function Ds(s,e){
+read(i,f(n.first,Math.min(a,n.first+$h)-1)))if(o=u(d),e-=On([d]),e<=0)break;return Ps(this.ledger,i,f(n.first,o)),!0}return!1}};var zh="push";function Rn(s,e,t){s.unknownSources.delete(e),s.hasDialog.set(e,t||!!s.hasDialog.get(e))}function Rs(s,e){
 let t=e.attributes?.timeline;t&&s.isParticipation(e)&&s.mayHaveDialog(t)&&Rn(s,t,!0);let i=e.source?.timeline;return!i||
 i===zh||s.hasDialog.has(i)||!s.mayHaveDialog(i)||s.isConversation(i)?!1:(s.unknownSources.add(i),!0)}async function El(s){
 let e=new Set;for(let t of[...s.touched,...s.unreviewed.splice(0)])s.timelines.get(t.id)!==t||!s.lacksMark(t)||(s.change(
 t.id).conversation=!0,e.add(t.id));for(let t of e.size>0?[s.inbox,s.deviceInbox]:[]){let i=s.timelines.get(t);if(i)for await(let r of s.
 walk(i,1))e.has(r.source?.timeline)&&await s.put(s.change(t),Z(r,{}))}}var Dn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}async take(e,t,i){
 let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Qt(r[n],o))return this.
-ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let n of t)Ds(this.ledger,
+ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let n of t)Rs(this.ledger,
 n);for(let[n,o]of t.entries())if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),q(e)||e.complete<u(
 o))return;this.gaps.cross(e,u(i),i.digest),this.outbox.forgetSent(e),await this.stream.drain(e)}#e(){this.link.resync();
 for(let[e,t]of this.ledger.timelines)!t.dialog?.exists&&!t.left&&this.ledger.isConversation(e)&&(this.ledger.change(e).stale=
 !0)}async#t(e,t,i){let[r,n]=[e.complete+1,u(i)];if(!(n<r)){this.ledger.emit({kind:"skipped",timeline:e.id,from:r,to:n});
 for(let o of t){if(u(o)<r)continue;let a=this.ledger.isWithheld(o),d=!o.source&&o.revises?.redacted&&C(o.sender)===this.
-ledger.config.user;(a||d)&&await this.ledger.put(e,o),a||await this.stream.takeEffect(e,o)}e.id!==this.ledger.inbox&&(ys(
+ledger.config.user;(a||d)&&await this.ledger.put(e,o),a||await this.stream.takeEffect(e,o)}e.id!==this.ledger.inbox&&(bs(
 e,e.complete),e.intervals[0]&&(e.unsummed=[f(e.intervals[0].first,Yt(e))]),Ll(e,n)),e.turn++,await this.stream.jump(e,n,
-i.digest)}}async skipBlindly(e){e.left||!this.link.up||this.link.catchesUp()||Ts(this.ledger,e,e.announced)&&(this.ledger.
+i.digest)}}async skipBlindly(e){e.left||!this.link.up||this.link.catchesUp()||xs(this.ledger,e,e.announced)&&(this.ledger.
 emit({kind:"skipped",timeline:e.id,from:e.complete+1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.
-ledger.drop(e,f(1)),ys(e),Ll(e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};
+ledger.drop(e,f(1)),bs(e),Ll(e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};
 function Ll(s,e){s.stale||=s.counted<e,s.previewed<e&&Lt(s)}var Cn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}isNext(e,t){return u(t)<=e.complete+1?u(t)===e.complete+
 1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&m(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){t<=e.complete||(this.
 index.noteCrossed(e,f(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===e.complete&&
@@ -1220,14 +1220,14 @@ ledger.config.user&&H(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(ut(e,
 O(e.untold,R(i.target))),!q(e)&&w(ie(e,{}).gaps,u(t))&&tt(e,R(u(t))))}};var Kh=1024,Jh={quiet:100,age:1e3},Qh={quiet:500,age:5e3},Yh=64,An=class{constructor(e,t){this.ledger=e;this.link=t;this.#e=
 new WeakMap;this.#t=0;this.#i=new WeakMap;this.held=[]}#e;#t;#i;#s(e){let t=this.ledger.timelines.get(e);return this.link.
 hasState||!this.ledger.mayHaveDialog(e)?!1:!t||!!t.left||t.refused||!!t.joinedMillis||!t.probed}hold(e,t){let i=e.id;return this.
-ledger.refersToConversation(t)?i=t.source.timeline:this.ledger.isParticipation(t)&&(i=t.attributes?.timeline),!Ds(this.ledger,
+ledger.refersToConversation(t)?i=t.source.timeline:this.ledger.isParticipation(t)&&(i=t.attributes?.timeline),!Rs(this.ledger,
 t)&&(!i||!this.#s(i))?!1:(this.held.includes(e)||this.held.push(e),!0)}holds(e){return this.held.includes(e)||this.#s(e.
 id)||e.id===this.ledger.inbox&&!this.link.hasState}askSources(){let{unknownSources:e,config:t}=this.ledger;if(e.size===0||
 this.link.busy.has("classify"))return;let i=[...e].sort(W).slice(0,Vr);this.link.ask("classify",{list_cursors:{reader:t.
 user,timelines:i}},({list_cursors:r,problem:n})=>{if(!r&&I(n))return this.link.pause(n);for(let o of i)Rn(this.ledger,o,
 !1);for(let o of r?.cursors??[])Rn(this.ledger,o.timeline,!!o.updated_at)})}#n(e){return this.#e.has(e)||this.#e.set(e,{
 parked:new Map,since:mt,lastPush:mt}),this.#e.get(e)}park(e,t){let i=this.#n(e),r=i.parked.get(u(t.message));i.lastPush=
-this.ledger.now,Ds(this.ledger,t.message),!(r?!r.derived:this.#t>=Kh)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
+this.ledger.now,Rs(this.ledger,t.message),!(r?!r.derived:this.#t>=Kh)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
 let i=this.#e.get(e)?.parked;if(!i)return;let r=e.complete+1;i.has(r)||(r=Math.min(...[...i.keys()].filter(o=>t(i.get(o).
 message))));let n=i.get(r);if(!(!n||this.hold(e,n.message)))return i.delete(r),this.#t--,n}settle(e){if(e.announced<=e.complete&&
 (e.brought=0),e.announced<=e.complete&&!this.#e.has(e))return;let t=this.#n(e);e.announced<=e.complete?t.since=mt:t.since===
@@ -1236,16 +1236,16 @@ has(t)}beginPull(e){this.#i.set(e,new Set)}endPull(e){this.#i.delete(e)}unpark(e
 keys()??[])r<=t&&i.delete(r)&&this.#t--}missing(e){let t=Et(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#n(e).parked].
 sort(([o],[a])=>o-a))n||(t=O(t,f(i,r-1)),i=r+1);return O(t,f(i,e.announced)).slice(0,Yh)}pullAt(e){let{quiet:t,age:i}=e.
 priority===k.OnScreen?Jh:Qh,{lastPush:r,since:n}=this.#n(e);return e.wanted.length>0||e.allowance?mt:Math.min(r+t,n+i)}};var En=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
-o}beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,ks),e.overtaken=!0}readmit(e){this.beginTurn(e),e.left&&e.
+o}beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,ws),e.overtaken=!0}readmit(e){this.beginTurn(e),e.left&&e.
 doubt===x.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
-void 0,e.views=bs(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.
+void 0,e.views=gs(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.
 assign(e,It),De(e,It),e.stale=!1,this.outbox.dropSent(e)}forget(e){e.conversation&&this.ledger.hasDialog.set(e.id,!0);for(let t of this.
 outbox.operations)t.timeline===e.id&&this.outbox.discard(t);this.ledger.drop(e,f(1)),this.holes.unpark(e),this.link.unfollow(
-e),e.turn++,this.link.setForgotten(e.id,!!e.dialog?.exists),this.ledger.deleteKey(sr(e.id)),this.ledger.deleteKey(ds(e.id)),
+e),e.turn++,this.link.setForgotten(e.id,!!e.dialog?.exists),this.ledger.deleteKey(sr(e.id)),this.ledger.deleteKey(as(e.id)),
 this.ledger.shelves.forget(this.ledger.batch,e.id),this.ledger.timelines.delete(e.id),this.ledger.pending.delete(e)}takeHistory(e){
 let t=ar(e);if(t!==this.ledger.account.history){if(this.ledger.account.history){this.ledger.emit({kind:"history_changed"});
 for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(i);r.doubt=x.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},
-r.revived=r.hiddenTo=void 0,r.threads&&(r.unsentRead=Math.min(Ri(r),r.read,r.complete)||void 0),this.holes.unpark(r)}this.
+r.revived=r.hiddenTo=void 0,r.threads&&(r.unsentRead=Math.min(Pi(r),r.read,r.complete)||void 0),this.holes.unpark(r)}this.
 audiences.doubtAudiences(),this.outbox.resendSent(),this.ledger.account.restored=!!this.ledger.account.quit?.length||void 0,
 this.link.relist()}this.ledger.account.history=t,this.ledger.storeAccount()}}beginAnew(e){e.counted=e.complete,e.uncounted=
 !0,e.stale=e.id!==this.ledger.inbox,e.subscribed=e.unackable=!1}async vanished(e,t,i){i||=e.complete>0||this.outbox.awaitsEcho(
@@ -1257,14 +1257,14 @@ TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,r!==t&&(e.announced=r)}async 
 inbox)for(let i of await this.ledger.read(e,f(1))){if(i.source||u(i.revision)<=t)continue;let r=f(u(i),u(i));this.ledger.
 drop(e,r),e.wanted=O(e.wanted,r)}}async rewind(e,t,i){this.ledger.drop(e,f(t+1)),await this.refetchRevised(e,t),Lt(e),(e.
 cleared??0)>i+1&&(e.cleared=void 0),(e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=
-e.announced=i,e.digest=i===0?await Ei(e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","de\
+e.announced=i,e.digest=i===0?await Ai(e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","de\
 livered","consumed"])e[r]=Math.min(e[r],i);e.pruned&&=Math.min(e.pruned,i),e.unsentRead&&=Math.min(e.unsentRead,i)||void 0,
 e.floor=Math.min(e.floor,i+1),e.wanted=_(e.wanted,f(i+1)),this.beginAnew(e)}};var Xh=(s,e)=>s&&e?at(s)===at(e):!s&&!e,Ln=class{constructor(e,t,i){this.ledger=e;this.timers=t;this.holes=i}async revise(e,t){
 let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(n||this.holes.noteRevised(e,u(i)),i.expired&&
-u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),!i.redacted&&(qi(r)||t.withheld||this.ledger.hasRunOut(r))){
-r&&!r.revision?.redacted&&await this.timers.blank(e,ws(r,t));return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);
+u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),!i.redacted&&(Ii(r)||t.withheld||this.ledger.hasRunOut(r))){
+r&&!r.revision?.redacted&&await this.timers.blank(e,vs(r,t));return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);
 if(!r||!o||m(r.revision?.revision)>m(i.revision))return;let a=m(r.revision?.revision)===m(i.revision);if(a&&Xh(r.revision?.
-time,t.server_time))return;let d=ws(Z(r,t),t);if(d.revision={revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.
+time,t.server_time))return;let d=vs(Z(r,t),t);if(d.revision={revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.
 redacted,original_content_hash:await ht(r),...i.expired&&{expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(
 d),await this.ledger.put(e,d),!(a||ve(r)&&ve(d))&&this.ledger.emit({kind:"revised",timeline:e.id,old:r,new:d})}async redactCopies(e,t){
 let{source:i,revises:r}=t,n=!1;for(let o=u(t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Nr)for(let a of await this.ledger.
@@ -1291,7 +1291,7 @@ e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(e.id)&&this.
 this.ledger,e,t),await this.index.noteTags(e,t),await this.outbox.echo(e,t),!await this.takeEffect(e,t))return;await this.
 restore.recallAgain(e,t);let n=this.ledger.timelines.get(t.source?.timeline??"");n?.listed&&!n.subscribed&&this.link.resync(),
 !t.silent&&!ct(e,t)&&(e.activityMillis=Math.max(e.activityMillis,D(t.server_time))),this.ledger.emit({kind:"arrived",timeline:e.
-id,new:xi(t)})}async takeEffect(e,t){if(this.ledger.refersToConversation(t))await this.#s(t);else if(Ti(t))await this.revisions.
+id,new:ki(t)})}async takeEffect(e,t){if(this.ledger.refersToConversation(t))await this.#s(t);else if(xi(t))await this.revisions.
 revise(e,t);else if(this.ledger.isParticipation(t))await this.#n(t);else return t.revises?.redacted&&await this.revisions.
 redactCopies(e,t),!0;return!1}async#s(e){let{source:t={}}=e,i=this.ledger.change(t.timeline),r=!!e.revises?.redacted,n=Math.
 max(1,u(t))-1;if(t.gone){if(!i||u(t)<i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;i??=await this.ledger.
@@ -1315,8 +1315,8 @@ n,(n.dialog?.joinedMillis??0)>o),n.leftAt=u(e),zd(n,e.attributes),ra(n,r),await 
 ra(n,r):i==="cleared"?n&&await this.#o(n,e):i==="deleted"&&await this.#r(t,o,n)}async#r(e,t,i){if(i?.dialog?.exists&&(i.
 dialog.joinedMillis??0)>t){if(!q(i)){i.audience=void 0;return}this.link.relist()}if(!i)return this.ledger.emit({kind:"de\
 leted",timeline:e,from:0});await this.resets.vanished(i,i.announced,!i.left),await this.depart(i)}async#o(e,{attributes:t={}}){
-let i=_s(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.raiseFloor(e,Math.max(i,_s(t.floor_seq_id)))}async#a(e,t,i){
-let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,_s(o));i||(i=await this.ledger.create(r,a-1),i.floor=
+let i=Ts(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.raiseFloor(e,Math.max(i,Ts(t.floor_seq_id)))}async#a(e,t,i){
+let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,Ts(o));i||(i=await this.ledger.create(r,a-1),i.floor=
 a,i.joinedMillis=D(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.returned=!1,this.ledger.emit({kind:e,timeline:r,
 role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.jump(
 e,t))}async depart(e,t=!1){t||Lr(this.ledger,e,Ar(e)??{},Me),e.doubt===x.Suspected&&(e.doubt=x.NoDoubt),e.joinedMillis=void 0,
@@ -1328,11 +1328,11 @@ timeline:e.id,role:i,to:m(t.first_seq_id)}),e.returned=!1}async concludeRemoval(
 emit({kind:"left",timeline:e.id});let{cleared:t,hiding:i}=e;return await this.depart(e,!0),Object.assign(e,{cleared:t,hiding:i}),
 !0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=t,e.announced=Math.max(e.announced,t),e.counted=
 Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??
-0)>e.complete;e.left&&t&&Ni(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=
+0)>e.complete;e.left&&t&&Ui(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=
 void 0)}};var Zh=200,ha=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",qn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}pullPages(e){if(this.ledger.isFeed(e.id))for(let t of e.views.pages.
 splice(0))tt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.
-postponed=[]);for(let a of i){if(!t.views.postponed.includes(gs(a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(Oi(n)){
+postponed=[]);for(let a of i){if(!t.views.postponed.includes(ps(a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(Mi(n)){
 if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){let{turn:r,complete:n}=e;this.link.ask("select",
 t,async o=>{let a=o.problem,d=m((o.read?.timeline??o.count_tags)?.last_seq_id);e.turn!==r||q(this.ledger.change(e.id))||
 a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||((a?a.title==="TIMELINE_NOT_FOUND":d<n)?se(e):!a||
@@ -1341,7 +1341,7 @@ user,...t.forward?{from_seq_id:String(t.first)}:{before_seq_id:String(t.last+1)}
 with_previous_digests:!0,without_reactions:!t.tag,without_replies:t.withoutReplies,tags:t.tag?[t.tag]:[],without_expired:!0};
 e.views.unrevised=[t.forward?f(t.first,e.complete):f(1,t.last)],e.views.replied=[],e.views.asking=ye(e.views.unrevised),
 this.ledger.stats.pulls++,this.#e(e,{read:i},async r=>{if(e.views.pages=[],!r.problem)return this.#i(e,t,r.read??{});e.views.
-postponed.push(gs(t)),e.views.retryAt=this.ledger.now+em})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
+postponed.push(ps(t)),e.views.retryAt=this.ledger.now+em})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
 raiseFloor(e,Math.max(m(r?.first_seq_id),m(i.floor_seq_id)));let o=m(i.next_seq_id),a=t.forward&&o?f(o):f(1,o),d=_(_(e.views.
 unrevised,f(1,e.floor-1)),a),l=[];for(let[h,p]of n.entries()){let y=u(p),T=i.previous_digests?.[h];if(w(d,y)&&!w(e.intervals,
 y)){if(!T||!await this.ledger.fitsBetween(e,p,T)){this.ledger.damaged(e,y);break}await this.ledger.put(e,p),await this.outbox.
@@ -1356,15 +1356,15 @@ y)):(a.summaries=_(a.summaries,R(y)),await this.index.takeReactions(n,p,o))}}#s(
 0,ha),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<ha;a++)r.push(a);r.length<ha&&(e.views.countAt=
 this.ledger.now+Zh),e.views.asking=ye(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
 map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??[],m(o.
-last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ie(e,a),count:Os(a)}),e.views.wished.tags.delete(
+last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ie(e,a),count:Ms(a)}),e.views.wished.tags.delete(
 a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var ql=256,im=16,sm=100,rm={messages:[],void:[],reactions:[],pages:[],more:!1},jn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.blocks=r;this.outbox=n}async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),n=await this.#e(
-e,t,i),o=await this.#a(e,t,i),a=n?ye():o;return r.length===0&&!Oi(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)this.
+e,t,i),o=await this.#a(e,t,i),a=n?ye():o;return r.length===0&&!Mi(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)this.
 ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(O,l.summaries);for(let c of a.tags)l.tags.add(c);
 this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(j(e),Te(t.tag)+1),n=this.#t(e,t),o=Math.min(
 i||t.last||n,n),a=await this.#i(e,t,f(r,o)),d=i?await this.#s(e,t,f(Math.max(r,o+1),e.complete)):rm,l=[...a.pages,...d.pages],
-c=t.optimistic?this.outbox.operations:[],h=[...a.messages,...d.messages].map(A=>hs(A,c)),p=Math.min(i,e.announced)>e.complete&&
-!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&_d(t,A)&&!hi(e,A)&&!(d.more&&A.kind==="append")),T=h.filter(
+c=t.optimistic?this.outbox.operations:[],h=[...a.messages,...d.messages].map(A=>us(A,c)),p=Math.min(i,e.announced)>e.complete&&
+!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&_d(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),T=h.filter(
 A=>this.blocks.has(A.sender)).map(u),F={timeline:e.saved,messages:h,pending:y.map(A=>({...A})),loading:l.length>0||p,older:a.
 more,...i>0&&{newer:d.more},...T.length>0&&{blocked:T}};e.views.void=[...a.reactions,...d.reactions].reduce(O,e.views.void);
 let U=nm(e,d.void.reduce(O,a.void));U>0&&l.length===0&&this.#n(e)&&l.push({...t,...f(Math.max(r,U-ql),U)});let de=!!e.withheld.
@@ -1389,7 +1389,7 @@ a.summaries,c)&&(h.count===0&&!e.threads||w(a.replies,c))||(d=O(d,R(c)));let F=l
 left&&(Kt(e,c)??y);F.length+h.count===0&&!U||(t.summaries[c]={reactions:F,replies:await this.index.shownCount(e,ce(c),h)},
 U&&(t.summaries[c].following=!0))}return d}};function nm(s,e){let t=s.unsummed?.reduce(_,e)??e;return s.views.void=t.reduce(
 O,s.views.void),t.reduce(_,e).at(-1)?.last??0}function om(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
-e.forward;return s.views.pages.some(i=>Vt(i,e)&&t(i))?!0:!w(s.intervals,gs(e))&&Vo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new an(s),t=new $r(s),i=new Pr(s,t),r=new mn(s),n=new pn(s,t,r),o=new xn(s,t,r,n),a=new vn(s,r),d=new Br(
+e.forward;return s.views.pages.some(i=>Vt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&Vo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new an(s),t=new $r(s),i=new Pr(s,t),r=new mn(s),n=new pn(s,t,r),o=new xn(s,t,r,n),a=new vn(s,r),d=new Br(
 s,t,i,r),l=new en(s,e),c=new Zr(s,r,l),h=new An(s,t),p=new Ln(s,l,h),y=new En(s,t,r,n,a,h),T=new Cn(s,e,t),F=new In(s,e,
 t,r,a,h,T,p,y),U=new Dn(s,t,r,T,F),de=new rn(s,t),A=new sn(s,t),ee=new on(s,t,de),le=new nn(s,t,h,y,F,U,A),qe=new Tn(s,t,
 a,h,y,F),je=new ln(s,t,F),Fe=new un(s,t,je),ze=new hn(s,e,t),st=new Jr(s,e,t,r),fe=new Qr(s,t,r,a,y,F,je),Ke=new Xr(s,t,
@@ -1407,12 +1407,12 @@ othing to change: give a type, a payload, attributes or tags"),v(!!e&&!e.revises
 e a message that the device has: load it, or give the whole content and set replace");let{type:i,payload:r,attributes:n}=J(
 e),o=a=>s.attributes?.[a]===""&&a!==Ue&&a!==he;return{...s,type:s.type||i,payload:s.payload??r,attributes:B({...n,...s.attributes},
 o)}}var Bl=16,am=4096,Wl=s=>xe(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Hl(s,e){if(e.kind===
-"recall"||e.attributes?.[$t]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Wl(Qs(Bl)),s.storeAccount());let t=await oi(
+"recall"||e.attributes?.[$t]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Wl(Js(Bl)),s.storeAccount());let t=await oi(
 te(`${s.account.saltKey}
 ${e.timeline}
 ${e.id}`)),i={...e.attributes,[$t]:Wl(t.subarray(0,Bl))};return te(Object.entries(i).flat().join("")).length>am?e:{...e,
 attributes:i}}async function Gl(s,e,t,i){let{ledger:r,outbox:n}=s;if(ui(t)&&!kn(n,t)&&(t=fl(t,await i(()=>wn(r,t.timeline,t.targetId)))),
-t.kind==="edit"&&!t.replace){let o=await i(()=>Vl(s,t));t=Nl(t,o&&hs(o,n.operations))}if(dd(t),!await i(()=>xl(r,n,e,t))){
+t.kind==="edit"&&!t.replace){let o=await i(()=>Vl(s,t));t=Nl(t,o&&us(o,n.operations))}if(dd(t),!await i(()=>xl(r,n,e,t))){
 if(n.operation(t.timeline,t.id))throw new M("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return t}}
 async function $l(s,e,t,i){s.outbox.keep(e,t.id);let r=await s.outbox.prepare(e,t,await Vl(s,t)),n=i&&t.kind!=="leave"?await Hl(
 s.ledger,r):r,o=kn(s.outbox,t);o?await gl(s.outbox,o,n):s.outbox.enqueue(n)}async function Vl({ledger:s,outbox:e},t){let[
@@ -1426,11 +1426,11 @@ allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announ
 i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(y,T)=>{!T||i.refused||i.left&&y!=="clear"||(a=
 !0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===x.NoDoubt;d("verify",!l);let c=$d(s.ledger,
 i);d(s.subscriptions.opens(i)?"open":"subscribe",l&&!c&&!o&&s.subscriptions.lacks(i)),d("unsubscribe",(i.priority===k.Background||
-Gi(i))&&i.subscribed&&!r);let h=l&&(c||i.stale&&!$e(i)||!!i.joinedMillis);a||=h,d("count",h&&(!i.joinedMillis||s.link.hasWholeInbox())),
+Hi(i))&&i.subscribed&&!r);let h=l&&(c||i.stale&&!$e(i)||!!i.joinedMillis);a||=h,d("count",h&&(!i.joinedMillis||s.link.hasWholeInbox())),
 d("pull",!n&&!q(i)&&(i.announced>i.complete||Et(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
 reports.carriesRead(i)),a||=s.marks.holdsRead(i);let p=s.marks.clearsByUpdate(i);d("ack read",l&&!p&&$e(i)&&!s.reports.carriesRead(
 i)&&!s.marks.holdsRead(i)),d("hide",l&&!p&&!i.unackable&&!!i.hiding&&!i.cleared),a||=!!i.unsent,d("update",l&&!!i.unsent&&
-s.settings.mayUpdate(i)),d("audience",l&&s.audiences.needsAudience(i)),d("select",!q(i)&&(i.views.pages.length>0||Oi(i.views.
+s.settings.mayUpdate(i)),d("audience",l&&s.audiences.needsAudience(i)),d("select",!q(i)&&(i.views.pages.length>0||Mi(i.views.
 wished))),d("mark tags",l&&!!i.unsentTags&&!i.unsettable),a||=!!i.unsentFollows,d("follow",l&&!!i.unsentFollows&&s.threads.
 maySendFollows(i)),d("list threads",l&&!!i.threads?.partial),d("clear",p&&!i.unackable&&(l||!!i.left)),a||s.ledger.pending.
 delete(i)}return e}async function Jl(s){if(s.ledger.now<s.link.pausedUntil)return s.ledger.wakeAt(s.link.pausedUntil);if(s.
@@ -1459,26 +1459,26 @@ last:oe},Xl={user:Ae,device:Ae,conversations:Ae,maxAttempts:oe,maxAgeMillis:oe,m
 ctions",s=>Array.isArray(s)&&s.every(Bn)],overwritingEdits:Ee,withoutPushes:Ee,dial:Un,token:Un,appVersion:Ae,onEvent:Un,
 adoptCopy:Ee,maxStoreBytes:oe,offline:Ee};function pt(s,e,t,i=[]){v(ma("Object",e),s,"must be an object");let r=e,n=Object.
 keys(t);for(let o of Object.keys(r))v(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);for(let[o,[a,d]]of Object.
-entries(t)){let l=r[o]===void 0||r[o]===null;v(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var Cs=s=>pt("the content",s,Yl);
-function Zl(s){pt("the submission",s,Yl,["kind","timeline"])}function As(s,e){pt("the update",s,um,e)}function ec(s){if(pt(
+entries(t)){let l=r[o]===void 0||r[o]===null;v(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var Ds=s=>pt("the content",s,Yl);
+function Zl(s){pt("the submission",s,Yl,["kind","timeline"])}function Cs(s,e){pt("the update",s,um,e)}function ec(s){if(pt(
 "the view",s,hm,["count"]),X("last",s.last??0),X("count",s.count),X("around",s.around??0),X("after",s.after??0),v(!s.around||
 !s.last,"around","must not go with last"),!s.tag)return;Wt("tag",[s.tag]);let e=!ai(s.tag)&&!s.withoutReplies;v(e,"tag",
 "must not be that of a reaction, or go with withoutReplies")}var fa=s=>pt("the interval",s,mm,["first","last"]);function tc(s){
 pt("the options",s,{...Xl,store:["a Store",t=>["scan","commit"].every(i=>Bn(Object(t)[i]))]},["user","device","dial","st\
 ore"])}function ic(s){pt("the options",s,{...Xl,name:Ae,store:Un},["user","device","dial"])}function sc(s){pt("the optio\
 ns",s,{timeoutMillis:oe,signal:["an AbortSignal",t=>Bn(Object(t).addEventListener)]})}function Wn(s,e){pt("the watch",{presence:s,
-receipts:e},{presence:Nn.tags,receipts:Nn.tags},["presence","receipts"]),s.forEach(os),e.forEach(Xe),v(!e.some(t=>t.startsWith(
-"presence/")),"receipts","must not begin with presence/")}var Es=Symbol("spread");var Vi=class s{#e;constructor(e){this.#e=e}static async open(e,t){ad(t);let i=`${t.user}#${t.device}`,r=await hd(e,i,t.migrations??
+receipts:e},{presence:Nn.tags,receipts:Nn.tags},["presence","receipts"]),s.forEach(ns),e.forEach(Xe),v(!e.some(t=>t.startsWith(
+"presence/")),"receipts","must not begin with presence/")}var As=Symbol("spread");var $i=class s{#e;constructor(e){this.#e=e}static async open(e,t){ad(t);let i=`${t.user}#${t.device}`,r=await hd(e,i,t.migrations??
 [],t.adoptCopy),n=jl(new Ur(t,e,r));return await n.ledger.load(),await n.outbox.load(),await n.blocks.load(),n.copies.load(),
-new s(n)}[Es](){return this.#e.link.spread(),this}get inbox(){return this.#e.ledger.inbox}get clockOffset(){return this.#e.
+new s(n)}[As](){return this.#e.link.spread(),this}get inbox(){return this.#e.ledger.inbox}get clockOffset(){return this.#e.
 ledger.account.offsetMillis??0}isFeed(e){return this.#e.ledger.isFeed(e)}isMessage(e){return this.#e.ledger.isMessage(e)}stats(){
 return{...this.#e.ledger.stats}}timeline(e){return this.#e.ledger.timelines.get(e)?.saved}timelines(){let e=Array.from(this.#e.
 ledger.timelines.values(),i=>i.saved),t=i=>parseFloat(i.newest?.server_time?.slice(19)??"")||0;return e.sort((i,r)=>+!i.
 pinned-+!r.pinned||r.activityMillis-i.activityMillis||t(r)-t(i)||W(i.id,r.id))}blocks(){return this.#e.blocks.users()}outbox(){
 return this.#e.outbox.operations.map(e=>({...e}))}messages(e,t=f(1)){let i=this.#e.ledger.timelines.get(e);return this.#r(
-async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger.timelines.get(e)??Ui(_e(e),_e(e)),[n,o]=await this.#r(
+async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger.timelines.get(e)??Fi(_e(e),_e(e)),[n,o]=await this.#r(
 ()=>this.#e.views.windowOf(r,{last:t,count:i}));return o?[n,f(o.first,o.last)]:[n]}async view(e,t,i){let r=this.#e.ledger.
-timelines.get(t)??Ui(_e(t),_e(t)),[n,o]=await this.#r(()=>this.#e.views.viewOf(r,i));return this.#e.space.keepWindow(i,n),
+timelines.get(t)??Fi(_e(t),_e(t)),[n,o]=await this.#r(()=>this.#e.views.viewOf(r,i));return this.#e.space.keepWindow(i,n),
 [n,o&&await this.#o(e,o)]}setClockOffset(e,t){return this.#o(e,i=>i.expiry.setClockOffset(t))}clockWasSetBack(e){this.#e.
 ledger.setBack=e}mayHaveExpired(e){return this.#e.expiry.isDue(e)}tick(e){return this.#o(e,()=>{})}connected(e){return this.#o(
 e,t=>rc(t,!1))}welcomed(e){return this.connected(e)}hello(e){let t=this.#e.link.v2&&!this.#e.link.answered;return this.#o(
@@ -1495,8 +1495,8 @@ imeline","must be a conversation of the user with collapsed threads"),X("root",i
 the SeqId of a message"),this.#s(e,t,o=>oa(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,i),this.#o(e,r=>r.
 blocks.set(t,i))}async markTagRead(e,t,i,r){return Wt("tag",[i]),this.#i(e,t,r,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){
 return X("seq",i),v(i>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,({ledger:r})=>this.
-timeline(t).left?Ci(r,t,Me):nl(r.change(t),i))}async updateDialog(e,t,i){As(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(
-e,t,n=>{n.unsent=r,Di(n,{settings:zt({},i)})})}async clear(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.
+timeline(t).left?Di(r,t,Me):nl(r.change(t),i))}async updateDialog(e,t,i){Cs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(
+e,t,n=>{n.unsent=r,Ri(n,{settings:zt({},i)})})}async clear(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.
 change(t),!1,i.outbox.waiting(t)))}async hide(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.change(t),!0,
 i.outbox.waiting(t)))}async forget(e,t){return this.#n(t),this.#s(e,t,i=>this.#e.resets.forget(i))}async evict(e,t){let i=this.#e.
 ledger.timelines.get(t),r=i?this.#e.space.objection(i):"";return v(!r,"timeline",r),this.#s(e,t,n=>this.#e.space.evict(n))}usage(){
@@ -1505,7 +1505,7 @@ return this.#s(e,t,n=>{n.consumed===i&&(n.consumed=Math.min(r,n.complete))})}asy
 this.#e,e,t,n=>this.#r(n));return this.#o(e,async n=>{if(!r)return;let o=n.ledger.timelines.get(t.timeline)??await n.ledger.
 create(t.timeline,0);n.settings.replaceMute(r);let a=t.kind==="append"?L(t):0;Kt(o,a)===!1&&oa(n.ledger.change(o.id),a,!0),
 await $l(n,o,r,i)})}retry(e,t,i){return this.#o(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#o(e,r=>{let n=r.outbox.
-operation(t,i);n&&yl(r.ledger,r.outbox,n)})}#t(e,t,i){return this.#o(e,r=>this.timeline(t)?i(r):Ci(r.ledger,t,"UNKNOWN_T\
+operation(t,i);n&&yl(r.ledger,r.outbox,n)})}#t(e,t,i){return this.#o(e,r=>this.timeline(t)?i(r):Di(r.ledger,t,"UNKNOWN_T\
 IMELINE"))}#i(e,t,i,r){return X("seq",i),i>0?this.#t(e,t,r):this.#o(e,r)}#s(e,t,i){return this.#o(e,r=>{let n=r.ledger.change(
 t);return n&&i(n)})}#n(e){v(!this.isFeed(e),"timeline","must not be one that the device always follows")}async#r(e){if(this.
 failed)throw this.failed;try{return await e()}catch(t){throw this.failed=Y(t,"STORE")}}#o(e,t,i=Jl){let r=this.#e;return this.#r(
@@ -1524,18 +1524,18 @@ s.settings.settleDialog(e);let t=e.saved?.unread??0;e.unread!==t&&s.ledger.emit(
 unread}),s.holes.settle(e),await Sl(s.ledger.store,e,s.ledger.writtenIn(e)),s.ledger.save(e),s.ledger.pending.add(e)}async function rc(s,e){
 nc(s),s.link.connect(e),s.subscriptions.reset(),s.channels.reset(),s.marks.reset(),s.reports.reset(),s.ledger.hasDialog.
 clear(),s.ledger.unknownSources.clear(),await pa(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||(await pa(s,s.ledger.
-deviceInbox,!1),await pa(s,Fi,!0));for(let t of s.ledger.timelines.values())Object.assign(t,ks),s.holes.endPull(t),s.ledger.
+deviceInbox,!1),await pa(s,ji,!0));for(let t of s.ledger.timelines.values())Object.assign(t,ws),s.holes.endPull(t),s.ledger.
 pending.add(t);s.dialogs.beginListing()}function nc(s){s.link.up=!1,s.audiences.disconnect(),s.outbox.disconnect()}var Hn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.queued=Promise.resolve();this.#e=!!t.readOnly,
 this.#n()}#e;#t;static async open(e){let t=new Sr(e.store);return new s(e,t,await oc(t,e))}take(e){let t=this.queued.then(
 ()=>this.failed?Promise.reject(this.failed):e());return this.queued=t.catch(()=>this.#i()),t}fail(e){this.failed||(this.
 failed=e,clearTimeout(this.#t),this.keeper?.failed(e))}recover(){let e=async()=>{this.disk.readOnly&&(await this.disk.probe(),
 this.disk.retry(),await this.#s())};return this.take(e).catch(()=>this.#n())}async force(e){let t=this.disk.readOnly;this.
-disk.retry();try{await e(await Vi.open(this.disk,this.options))}catch(i){throw this.disk.readOnly??=t,i}finally{await this.#s()}}async#i(){
+disk.retry();try{await e(await $i.open(this.disk,this.options))}catch(i){throw this.disk.readOnly??=t,i}finally{await this.#s()}}async#i(){
 this.failed||(this.disk.readOnly&&!this.#e?await this.#s():this.replica.failed&&this.fail(this.replica.failed))}async#s(){
 try{this.replica=await oc(this.disk,this.options),this.#e=!!this.disk.readOnly,this.#n(),await this.keeper?.reopened()}catch(e){
 this.fail(Y(e,"STORE"))}}#n(){clearTimeout(this.#t),this.disk.readOnly&&!this.failed&&(this.#t=setTimeout(()=>{this.recover()},
-this.disk.pause))}};async function oc(s,e){try{return(await Vi.open(s,e))[Es]()}catch(t){if(!s.readOnly||(await s.store.
-scan(Be,Be)).length===0)throw t;return(await Vi.open(s,e))[Es]()}}var pm=256,gm=1e3,zi=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#D(),failed:i=>this.#I(
+this.disk.pause))}};async function oc(s,e){try{return(await $i.open(s,e))[As]()}catch(t){if(!s.readOnly||(await s.store.
+scan(Be,Be)).length===0)throw t;return(await $i.open(s,e))[As]()}}var pm=256,gm=1e3,Vi=class s{constructor(e,t){this.options=e;this.#e=t,t.keeper={reopened:()=>this.#D(),failed:i=>this.#I(
 i)},this.#r=new Tr(t.disk,(i,r)=>this.#S((n,o)=>n.follow(o,i,r))),this.#s=new br({look:i=>this.#E(i),write:i=>this.#b(i),
 ended:()=>!!t.failed}),this.#i=new _r({reader:`${e.user}#${e.device}`,status:()=>this.status,look:i=>this.#E(i),view:async(i,r)=>{
 let[n,o]=await this.#m.view(this.#M(),i,r);return o&&this.#L(o),this.#n.overlaid(n)}}),this.#n=new kr(e.user,{watch:i=>this.#t.
@@ -1559,21 +1559,21 @@ disk.readOnly?this.#e.force(t):this.#S(t)}),usage:()=>this.#E(e=>e.usage()),watc
 i,[e,t]);for(let n of r)this.#B({kind:"news",frame:{presence:n}})},search:e=>this.#t.search(e),call:(e,t)=>t&&this.#x?this.#_(
 e):this.#O(e),setOnline:async e=>{if(!e)return this.#T(()=>this.#t.setOnline(!1));this.#t.setOnline(!0),this.#e.disk.readOnly&&
 await this.#e.recover()},stats:async()=>this.#m.stats(),messages:(e,t)=>this.#E(()=>this.#m.messages(e,t)).then(i=>i.filter(
-r=>this.#m.isMessage(r)).map(J)),logout:()=>this.close().then(()=>pi(this.options.store))};run(e,...t){return this.#u?this.#u.
-then(()=>this.run(e,...t)):this.#g[e](...t)}observe(e,t,i){if(Td(e))return Zi(()=>this.#n.observe(e,t),i);if(e.of!=="syn\
+r=>this.#m.isMessage(r)).map(J)),logout:()=>this.close().then(()=>fi(this.options.store))};run(e,...t){return this.#u?this.#u.
+then(()=>this.run(e,...t)):this.#g[e](...t)}observe(e,t,i){if(Td(e))return Xi(()=>this.#n.observe(e,t),i);if(e.of!=="syn\
 ced")return this.#i.add(e,t);let r={resolve:t,reject:i??xt};return this.#$(r).catch(r.reject),this.#o.add(r)}consume(e,t){
 this.#s.handlers.set(e,t),this.#m.keepUnconsumed(e),this.#P(async()=>this.#H(this.#m.timelines().map(i=>i.id)))}leave(e){
 this.#n.watch(e,[[],[]]),this.#P(()=>this.#r.apply(this.#r.priorities.leave(e)))}close(e=()=>this.#w()){return this.#u?this.#u.
 then(()=>this.close(e)):(this.#P(async()=>this.#y=!0),this.#T(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),
-e}#w(){return this.#e.take(async()=>this.#e.fail(ke())).catch(Ls)}async#T(e){if(!this.#x)return e();let t=new Promise(i=>{
+e}#w(){return this.#e.take(async()=>this.#e.fail(ke())).catch(Es)}async#T(e){if(!this.#x)return e();let t=new Promise(i=>{
 let r=setTimeout(i,gm);this.#R((n,o)=>(this.#f=()=>{clearTimeout(r),i()},n.flush(o,!0)))});return this.#u=t.then(e).finally(
 ()=>this.#u=this.#f=void 0),this.#u}get#x(){let{phase:e,receiptsOnScreen:t}=this.#t.status;return e==="online"&&!!t}#_(e){
 return this.#e.take(async()=>{let t=await this.#m.flush(this.#M(),!1);return this.#d?.upgraded&&t.frames.push(e),this.#L(
-t),{}})}#k(){return this.#U((e,t)=>e.flush(t,!1)).then(()=>this.#h.flush(),Ls)}async#O(e){return this.#x&&await this.#k(),
+t),{}})}#k(){return this.#U((e,t)=>e.flush(t,!1)).then(()=>this.#h.flush(),Es)}async#O(e){return this.#x&&await this.#k(),
 this.#t.call(e).finally(()=>this.#z(e))}async#D(){await this.#r.load();let{readOnly:e}=this.#e.disk,{listLoaded:t}=this.#m.
 progress();this.#t.begin(e),this.#A({listLoaded:t,readOnly:!!e,clockOffset:this.clockOffset}),this.#s.handlers.forEach((i,r)=>this.
 consume(r,i)),this.#i.notify(()=>!0),this.#N(0)}#I(e){this.#N(void 0),this.#n.end(),this.#t.fail(e)}#q(e){return this.#n.
-connected(e.upgraded),this.#U((t,i)=>(this.#d=e,e.upgraded?t.hello(i):t.connected(i))).then(()=>this.#h.flush(),Ls)}#j(){
+connected(e.upgraded),this.#U((t,i)=>(this.#d=e,e.upgraded?t.hello(i):t.connected(i))).then(()=>this.#h.flush(),Es)}#j(){
 this.#l=void 0,this.#f?.(),this.#n.disconnected(),this.#A({caughtUp:!1}),this.#R((e,t)=>e.disconnected(t))}#C(){this.#i.
 notify(e=>e.of==="status"),this.#o.review(this.#t.status,!1)}#A(e){let t=JSON.stringify(this.#a);JSON.stringify(Object.assign(
 this.#a,e))!==t&&this.#C()}#G(e){this.#P(async()=>{await this.#S((i,r)=>i.setClockOffset(r,e.clockOffset));let{clockOffset:t}=this;
@@ -1589,8 +1589,8 @@ review(t(),e,this.#a.listLoaded)))}async#E(e){let t=()=>this.#e.take(async()=>{i
 this.#M())&&await this.#S((i,r)=>i.tick(r)),e(this.#m)});return t().catch(i=>this.#e.disk.readOnly?t():Promise.reject(i))}#M(){
 return this.#p=Math.max(this.#p,this.#v-Date.now()),this.#m.clockWasSetBack(this.#p),this.#v=Date.now()+this.#p}async#S(e){
 this.#L(await e(this.#m,this.#M()))}#U(e){return this.#e.take(()=>this.#S(e))}#b(e){return this.#W(()=>this.#S(e))}#W(e){
-let{disk:t}=this.#e;return this.#e.take(()=>t.readOnly?Promise.reject(t.readOnly):e())}#P(e){this.#e.take(e).catch(Ls)}#R(e){
-this.#U(e).catch(Ls)}#z({update_dialogs:e,sync_dialogs:t,update_blocks:i,ack:r}){!e&&!t&&!i&&r?.reader!==this.options.user||
+let{disk:t}=this.#e;return this.#e.take(()=>t.readOnly?Promise.reject(t.readOnly):e())}#P(e){this.#e.take(e).catch(Es)}#R(e){
+this.#U(e).catch(Es)}#z({update_dialogs:e,sync_dialogs:t,update_blocks:i,ack:r}){!e&&!t&&!i&&r?.reader!==this.options.user||
 this.#R((n,o)=>n.receive(o,{dialogs_changed:{}}))}#K(e){if(this.#u&&!(e.confirmed??e.report_failed??e.done))return;if(this.#n.
 received(e),this.#l&&this.#l.length<pm)return void this.#l.push(e);let t=this.#l=[e];this.#R((i,r)=>(this.#l===t&&(this.#l=
 void 0),i.receive(r,...t)))}#L(e,t=!0){let{frames:i,events:r,changed:n,wake:o}=e;if(this.#N(o),this.#d?.alive)for(let d of i)
@@ -1599,10 +1599,10 @@ this.#B(d);this.#H(n),this.#n.shown.all.size+this.#r.priorities.beneath.size>0&&
 this.#o.waiting)&&this.#P(()=>this.#V(t))}#N(e){if(clearTimeout(this.#c),e===void 0)return;let t=Math.min(Math.max(0,e-this.#M()),
 2**31-1);this.#c=setTimeout(()=>this.#R((i,r)=>i.tick(r)),t)}#B(e){if(this.#e.disk.readOnly)return;this.#n.take(e);let{onEvent:t}=this.
 options;t&&queueMicrotask(()=>t(vd(e)))}#H(e){if(!this.#e.disk.readOnly)for(let t of e)this.#s.wake(t,this.#m.timeline(t))}};
-function Ls(){}var Gn=class s{#e;#t;#i=new cr;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
-tc(e);let t=i=>zi.open({...e,offline:i});return new s(e.user,new bi(await t(e.offline),t,e.store))}async send(e,t){return Cs(
-t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return Cs(i),this.submit({...i,kind:"edit",timeline:e,
-target:t})}async amend(e,t,i){return Cs(i),this.submit({...i,kind:"edit",timeline:e,targetId:t})}recall(e,t){return this.
+function Es(){}var Gn=class s{#e;#t;#i=new cr;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
+tc(e);let t=i=>Vi.open({...e,offline:i});return new s(e.user,new gi(await t(e.offline),t,e.store))}async send(e,t){return Ds(
+t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return Ds(i),this.submit({...i,kind:"edit",timeline:e,
+target:t})}async amend(e,t,i){return Ds(i),this.submit({...i,kind:"edit",timeline:e,targetId:t})}recall(e,t){return this.
 submit({kind:"recall",timeline:e,target:t})}react(e,t,i){return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("un\
 react",e,t,i)}async#s(e,t,i,r){return X("seq",i),Ne("key",r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){
 return this.submit({kind:"leave",timeline:e})}set(e,t){return this.send(this.settings,{type:e,payload:t})}prepare(e){Zl(
@@ -1615,17 +1615,17 @@ e!==this.inbox;return v(i,"priority","must be 0 to 2, and not be given for the i
 return fa(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("markRead",e,t)}markMainRead(e,t){return this.#t.run(
 "markMainRead",e,t)}followThread(e,t){return this.#t.run("setFollowing",e,t,!0)}leaveThread(e,t){return this.#t.run("set\
 Following",e,t,!1)}block(e){return this.#t.run("setBlocked",e,!0)}unblock(e){return this.#t.run("setBlocked",e,!1)}markTagRead(e,t,i){
-return this.#t.run("markTagRead",e,t,i)}markUnread(e,t){return this.#t.run("markUnread",e,t)}async updateDialog(e,t){return As(
+return this.#t.run("markTagRead",e,t,i)}markUnread(e,t){return this.#t.run("markUnread",e,t)}async updateDialog(e,t){return Cs(
 t),this.#t.run("updateDialog",e,{...t,attributes:{...t.attributes}})}mute(e,t){return this.#n(e,{muted:t})}muteUntil(e,t){
 return this.#n(e,{muted:t!==0,mutedUntilMillis:t})}setNotificationLevel(e,t,i=0){let r=t!=="everything";return this.#n(e,
 {muted:r,notificationLevel:t,mutedUntilMillis:i})}pin(e,t){return this.#n(e,{pinned:t})}setMarkedUnread(e,t){return this.#n(
-e,{markedUnread:t})}setDialogAttributes(e,t){return this.#n(e,{attributes:t})}async#n(e,t){return As(t,Object.keys(t)),this.
+e,{markedUnread:t})}setDialogAttributes(e,t){return this.#n(e,{attributes:t})}async#n(e,t){return Cs(t,Object.keys(t)),this.
 updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.run("hide",e)}forget(e){return this.#t.run(
 "forget",e)}async evict(e){return Xe(e),this.#t.run("evict",e)}usage(){return this.#t.run("usage")}async watch(e,t){return Wn(
 e,t),this.#t.run("watch",[...e],[...t])}async call(e){return No(e),this.#t.run("call",e)}async search(e){return No({search:e}),
 this.#t.run("search",e)}async setTyping(e,t){Xe(e),v(typeof t=="boolean","typing","must be true or false");let i=this.#i.
 next(e,t);i&&await this.signal(e,i).catch(r=>{if(this.#i.reset(e),r.reason!=="OFFLINE")throw r})}async signal(e,t,i=""){
-Cs({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:xe(i)};ld(e,t,r.payload),await this.#t.run("ca\
+Ds({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:xe(i)};ld(e,t,r.payload),await this.#t.run("ca\
 ll",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}async sync(e={}){return sc(e),Rd(this.#t,e)}async suspend(){
 return this.#t.suspend()}async resume(){return this.#t.resume()}stats(){return this.#t.run("stats")}async messages(e,t){
 return t!==void 0&&fa(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
@@ -1633,9 +1633,9 @@ observe({of:"outbox"},e)}timelines(e){return this.#t.observe({of:"timelines"},e)
 flatMap(i=>i.unreadThreads??[]).sort((i,r)=>r.activityMillis-i.activityMillis)))}blocks(e){return this.#t.observe({of:"b\
 locks"},e)}totals(e){return this.#t.observe({of:"timelines",totals:!0},t=>e(t))}window(e,t,i,r){return X("last",t),X("co\
 unt",i),this.view(e,{last:t,count:i},r)}view(e,t,i){ec(t);let r={...t,of:"window",timeline:e,last:t.last??0};return this.#t.
-observe(r,i)}presence(e,t,i){return Zi(()=>(Wn(e,[]),this.#t.observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){
+observe(r,i)}presence(e,t,i){return Xi(()=>(Wn(e,[]),this.#t.observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){
 return this.#r("typing",e,t,i)}receipts(e,t,i){let r=0,n=o=>(r++===0||o)&&t(o??{});return this.#r("receipts",e,n,i)}show(e,t){
-return this.#r("shown",e,()=>{},t)}#r(e,t,i,r){return Zi(()=>(Wn([],[t]),v(t!==this.inbox,"timeline","must not be the in\
+return this.#r("shown",e,()=>{},t)}#r(e,t,i,r){return Xi(()=>(Wn([],[t]),v(t!==this.inbox,"timeline","must not be the in\
 box"),this.#t.observe({of:e,timeline:t},i,r)),r)}consume(e,t){this.#t.consume(e,t)}close(){return this.#t.close()}logout(){
 return this.#t.run("logout")}};function $n(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var Vn=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#n=e+`
@@ -1653,7 +1653,7 @@ request(this.#r+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.fil
 name.slice(this.#r.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
 this.#s=Promise.allSettled([this.#s,i]),await Promise.race([$n(e.signal),i]),this.fenced&&this.#t||await i}};var bm=5e3,zn=class{constructor(e,t){this.host=e;this.term=t}#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){let{id:e,
 over:t}=this.term,i;this.#r();try{i=await this.host.openStore();let o=d=>this.#n({is:"event",from:e,event:d}),a=this.#i=
-await zi.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
+await Vi.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
 "CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#r()}catch(o){this.#o(ot(o))}await $n(t),
 this.host.say({is:"resigned",from:e}),await this.#i?.abandon(),i?.close?.();let r=new AbortController,n=setTimeout(()=>r.
 abort(),bm);await Promise.allSettled(this.#t.map(o=>this.#c(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
@@ -1689,12 +1689,12 @@ this.#e,e,a=>(e==="readonly"?n=a.count(r):(a.add("",r),a.delete(r)),t(a)));if(!n
 ConstraintError")throw o}throw i.end(),this.end()}};function ba(s,e,t){return new Promise((i,r)=>{let n=s.transaction(ya,
 e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(ya));n.oncomplete=
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}async function Ta(s){pe(globalThis.navigator?.locks,"navigator.locks","use Device.open"),pe(globalThis.BroadcastChannel,
-"BroadcastChannel","use Device.open"),ic(s);let e=async i=>{let r=new xa({...s,offline:i});return await r.opened,r},t=new bi(
+"BroadcastChannel","use Device.open"),ic(s);let e=async i=>{let r=new xa({...s,offline:i});return await r.opened,r},t=new gi(
 await e(s.offline),e);return vm(t,cc(s)),new Gn(s.user,t)}var cc=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function vm(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
 tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var lc=1e3,wm=2,ka=6,xa=class{constructor(e){this.options=e;this.#e=
 ni();this.#s=new AbortController;this.#r=new Map;this.#o=new Map;this.#d=0;this.#h=0;this.#u=!1;this.#f=Date.now();this.
-status=fi;this.#y=new gi;this.#t=cc(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
+status=mi;this.#y=new pi;this.#t=cc(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
 this.#a=new Vn(this.#t,!e.store,t,i=>this.#I(i)),this.#n=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=
 ({data:r})=>this.#T(r),this.#w({is:"who",from:this.#e});let i=setInterval(()=>this.#q(),lc);return this.#a.run().finally(
 ()=>clearInterval(i))}).catch(i=>this.#O(Y(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run(
@@ -1706,7 +1706,7 @@ aborted?this.#D(r):this.#u&&e.of==="status"&&queueMicrotask(()=>this.#k(r,this.s
 this.#w({is:"unsubscribe",from:this.#e,to:this.#l,id:r})}}consume(e,t){this.#o.set(e,t),this.#c?.consume(e,t)}async close(){
 this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#O(ke());this.#c?await this.#c.close(e):e(),await this.#n}async#p(){
 await this.#n,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ke();let t=await(this.options.
-store??wa)(this.#t);await pi(t).finally(()=>t.close?.())})}#m(e){let t=++this.#d;return this.#r.set(t,e),this.#l&&this.#g(
+store??wa)(this.#t);await fi(t).finally(()=>t.close?.())})}#m(e){let t=++this.#d;return this.#r.set(t,e),this.#l&&this.#g(
 t,e),t}#g(e,{request:t}){this.#w({is:"request",from:this.#e,to:this.#l,id:e,request:t})}#w(e){this.#s.signal.aborted||((!e.
 to||e.to!==this.#e&&e.to!==this.#c?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#T(e)))}#T(e){if(!this.#s.signal.
 aborted&&(this.#c?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&this.#j(
@@ -1739,16 +1739,16 @@ s may have changed.")}));function Ft({reason:s,detail:e},t){let i=km.get(s)??qt(
 "REFUSED"&&e?{...i,text:e}:s!=="PERMISSION_DENIED"?i:t?.left?jt("left","You are no longer in this conversation."):t?.role===
 "reader"?jt("read-only","You can only read this conversation."):t?.direct?{...i,text:"This cannot be delivered."}:i}function Kn(s){let e=s.shift(),t=(e.hello?21e3:16e4)-JSON.stringify(e).length,i=[];for(;s.length>0&&i.length<60;){let{history:r,
 ...n}=s[0];if(t-=JSON.stringify(s[0]).length+1,t<0||n.report||r&&(!e.hello||i.length>0))break;s.shift(),r&&(e={...e,history:r}),
-e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function Is({
-frames:s,...e}){return s?.length?s.flatMap(Is):[e]}var Oa="tidemark.v1.json",fc="tidemark.v2.json",xm="tidemark.credit";function Sa(s,e=pe(globalThis.WebSocket,"WebSocket",
+e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function Ls({
+frames:s,...e}){return s?.length?s.flatMap(Ls):[e]}var Oa="tidemark.v1.json",fc="tidemark.v2.json",xm="tidemark.credit";function Sa(s,e=pe(globalThis.WebSocket,"WebSocket",
 "pass one")){let t=e===globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[fc,Oa,xm]:Oa,r=n=>{try{return new e(n,
 i)}catch(o){if(!t)throw o;return new e(n,Oa)}};return hr(s,(n,o)=>Tm(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function Tm(s,e){
 let t=[],i=!1,r,n=()=>{for(;t.length>0;)s.send(r?Kn(t):JSON.stringify(t.shift()))},o=d=>e.closed(d),a=async()=>{s.protocol===
-fc&&(r=vi.get(t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.
-addEventListener("open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of Is(JSON.parse(String(
+fc&&(r=yi.get(t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.
+addEventListener("open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of Ls(JSON.parse(String(
 d))))l.checkpoint?s.send(JSON.stringify({checkpoint:l.checkpoint})):e.frame(l)}catch(l){o(l)}}),s.addEventListener("erro\
 r",()=>o(z("the WebSocket has failed"))),s.addEventListener("close",()=>o(z("the WebSocket was closed"))),{send(d){t.push(
-d),i&&(r?t.length===1&&Promise.resolve().then(n).catch(o):n())},close:()=>s.close()}}var _m=16384,Mm=3e4,Pa=({token:s})=>s?{Authorization:"Bearer "+s}:{};function qs(s,e,t,i){let r={...Pa(e),"Content-Type":"\
+d),i&&(r?t.length===1&&Promise.resolve().then(n).catch(o):n())},close:()=>s.close()}}var _m=16384,Mm=3e4,Pa=({token:s})=>s?{Authorization:"Bearer "+s}:{};function Is(s,e,t,i){let r={...Pa(e),"Content-Type":"\
 application/x-ndjson"};return fetch(s,{method:"POST",headers:r,body:t,credentials:"include",...i})}function Jn(s,e,t){return new Promise(
 (i,r)=>{let n=Date.now(),o=setTimeout(()=>{s.ranOut(),r(z("the gateway is silent"))},s.allows(Mm,e));t.then(i,r).then(()=>{
 clearTimeout(o),s.waited(Date.now()-n)})})}var Ra=s=>!!s.headers.get("Content-Type")?.startsWith("application/problem+js\
@@ -1757,29 +1757,29 @@ streams.add(e),e.stop.signal.addEventListener("abort",()=>s.streams.delete(e)),e
 stop.abort()}function gc({following:s},{subscribe:e,unsubscribe:t}){for(let i of e?.timelines??[])s.set(i.timeline,i);t&&
 s.delete(t)}function bc({following:s},{messages:e,head:t,trimmed:i,caught_up:r,ended:n}){s.delete(n?.metadata?.timeline??
 "");let o=e?.messages?.at(-1),a=o??t??i??r,d=s.get(a?.timeline??"");if(!d||r&&!d.newest)return;let l=u(a)-(i?1:0);s.set(
-d.timeline,{timeline:d.timeline,after_seq_id:String(l),digest:o?.digest})}async function js(s){if(Ra(s))return s.json();
+d.timeline,{timeline:d.timeline,after_seq_id:String(l),digest:o?.digest})}async function qs(s){if(Ra(s))return s.json();
 throw Yn(s)}var Yn=s=>z(`the gateway's address has answered with status ${s.status}`);async function Xn(s,e,t){let{signal:i}=e.
 stop,r=s.body.getReader(),n=new TextDecoder;try{for(let o="";!i.aborted;){let{done:a,value:d}=await r.read();if(a)throw z(
 "the event stream has ended");e.heard=Date.now();let l=(o+n.decode(d,{stream:!0})).split(`
 
 `);o=l.pop();for(let c of l){let[,h,p]=/(?:^|\n)event: (\w+)\ndata: ([^\n]*)/.exec(c)??[];h&&!i.aborted&&t(h,JSON.parse(
-p))}o.includes("data: ")&&!i.aborted&&e.tell({coming_bytes:_m})}}catch(o){if(!i.aborted)throw o}}var Om=256,Fs={},Zn=class{constructor(e){this.line=e}#e=new Map;#t=0;#i;#s=!1;async open(e){let{line:t}=this;Qn(t);let i=pc(
+p))}o.includes("data: ")&&!i.aborted&&e.tell({coming_bytes:_m})}}catch(o){if(!i.aborted)throw o}}var Om=256,js={},Zn=class{constructor(e){this.line=e}#e=new Map;#t=0;#i;#s=!1;async open(e){let{line:t}=this;Qn(t);let i=pc(
 t),{signal:r}=i.stop;r.addEventListener("abort",()=>this.#a());let n=[{hello:t.hello}];for(let p=[...t.following.values()];p.
 length>0;)n.push({subscribe:{timelines:p.splice(0,Om)}});Object.keys(t.watch).length>0&&n.push({watch:t.watch});let[o,a]=await this.#r(
-"/v1/events",n.concat(e??[]),r);if(!o.ok)return{goodbye:await js(o)};Xn(o,i,(p,y)=>{p==="stream"?this.#i=y.id:p==="frame"&&
+"/v1/events",n.concat(e??[]),r);if(!o.ok)return{goodbye:await qs(o)};Xn(o,i,(p,y)=>{p==="stream"?this.#i=y.id:p==="frame"&&
 this.#o(y,i)}).catch(t.fail);let l=await a,c=l.at(e?-1:0),h=l.find(p=>p.problem)?.problem;if(h)throw z(`the stream could\
  not be resumed: ${h.title}: ${h.detail}`);return this.#s&&!e?.sync_dialogs&&t.tell({dialogs_changed:{}}),c}async reopen(e){
 let t=await this.open(e);return t.goodbye&&this.line.tell(t),t}async change(e){let{line:t}=this;gc(t,e);let i=await this.#n(
-e);return e.renew&&!i.problem&&(t.hello={...t.hello,token:e.renew}),i===Fs&&(i=await this.reopen(e.watch&&e),i.welcome&&
+e);return e.renew&&!i.problem&&(t.hello={...t.hello,token:e.renew}),i===js&&(i=await this.reopen(e.watch&&e),i.welcome&&
 !e.renew&&(i={done:{}})),i.done&&(t.watch=e.watch??t.watch),i.problem&&e.subscribe?.timelines?.forEach(r=>t.following.delete(
 r.timeline)),i}async call(e){let{sync_dialogs:t,update_dialogs:i,ack:r}=e;if(this.#s||=!!t,!this.#s||!(t||i||r&&r.reader===
-this.line.hello.user))return;let n=await this.#n(e);return n!==Fs?n:t&&this.reopen(e)}async#n(e){if(!this.#i)return Fs;let[
-t,i]=await this.#r("/v1/frames?stream="+this.#i,[e],this.line.closed);return await t.arrayBuffer(),t.ok?(await i)[0]:Fs}async#r(e,t,i){
+this.line.hello.user))return;let n=await this.#n(e);return n!==js?n:t&&this.reopen(e)}async#n(e){if(!this.#i)return js;let[
+t,i]=await this.#r("/v1/frames?stream="+this.#i,[e],this.line.closed);return await t.arrayBuffer(),t.ok?(await i)[0]:js}async#r(e,t,i){
 let r=t.map(d=>({...d,id:String(++this.#t)})),n=r.map(({id:d})=>new Promise(l=>this.#e.set(d,l))),o=r.map(d=>JSON.stringify(
 d)).join(`
-`);return[await qs(this.line.gateway+e,this.line.hello,o,{signal:i}),Promise.all(n)]}#o(e,t){let i=this.#e.get(e.id??"");
+`);return[await Is(this.line.gateway+e,this.line.hello,o,{signal:i}),Promise.all(n)]}#o(e,t){let i=this.#e.get(e.id??"");
 i?(this.#e.delete(e.id),i(e)):e.goodbye?.title==="RENEWAL"?(t.stop.abort(),this.line.reopenSoon()):(bc(this.line,e),this.
-line.tell(e))}#a(){this.#i=void 0,this.#e.forEach(e=>e(Fs)),this.#e.clear()}};var yc={append:"TimelineService/Append",ack:"TimelineService/Ack",sync:"TimelineService/Sync",revise:"TimelineService/Re\
+line.tell(e))}#a(){this.#i=void 0,this.#e.forEach(e=>e(js)),this.#e.clear()}};var yc={append:"TimelineService/Append",ack:"TimelineService/Ack",sync:"TimelineService/Sync",revise:"TimelineService/Re\
 vise",read:"TimelineService/Read",verify:"TimelineService/Verify",list_cursors:"TimelineService/ListCursors",signal:"Ses\
 sionService/Signal",set_participants:"TimelineService/SetParticipants",list_participants:"TimelineService/ListParticipan\
 ts",sync_dialogs:"TimelineService/SyncDialogs",update_dialogs:"TimelineService/UpdateDialogs",list_dialogs:"TimelineServ\
@@ -1789,26 +1789,26 @@ let r=Object.keys(yc).find(d=>e[d]);if(!r)return[{problem:{title:"INVALID_ARGUME
 est"}},null];let n=await fetch(`${s}/tidemark.v1.${yc[r]}`,{method:"POST",headers:{...t,"Content-Type":"application/json"},
 body:JSON.stringify(e[r]),credentials:"include",signal:i}),o=await n.json().catch(()=>Promise.reject(Yn(n))),a=r==="sign\
 al"?"signalled":r;return[n.ok?{[a]:o}:{problem:Sm(n,o)},n.headers.get("Date")]}function Sm(s,{message:e,details:t}){let i=t?.
-find(d=>d.type==="google.rpc.ErrorInfo");if(!i)throw Yn(s);let r=d=>new TextDecoder().decode(d),n=es(i.value),o=eo(n,3).
+find(d=>d.type==="google.rpc.ErrorInfo");if(!i)throw Yn(s);let r=d=>new TextDecoder().decode(d),n=Zi(i.value),o=eo(n,3).
 map(d=>[r(eo(d,1)[0]),r(eo(d,2)[0])]),a=s.headers.get("Retry-After");return{title:r(eo(n,1)[0]),status:s.status,detail:e,
 metadata:Object.fromEntries(o),retry_after_millis:a?1e3*Number(a):void 0}}function eo(s,e){let t=[],i=0,r=()=>{let n=s[i++]??
 0;return n<128?n:n-128+128*r()};for(;i<s.length;){let[n,o]=[r(),r()];n>>>3===e&&t.push(s.subarray(i,i+o)),i+=o}return t}var Pm=8192,to=class{constructor(e,t,i,r){this.gateway=e;this.listener=t;this.patience=i;this.downgrade=r}#e=new AbortController;#t=[];#i={};#s="";#n=!1;#r;#o;get pongTime(){
 return this.#o?.pongTime}get clockStep(){return this.#o?.clockStep}send(e){if(this.#o)return this.#o.send(e);if(e.hello)
 return void this.#a(e).catch(t=>this.listener.closed(t));this.#t.push(e),this.#c()}close(){this.#e.abort(),this.#o?.close()}async#a(e){
-this.#i=e.hello;let t=vi.get(this.#i),i=t&&await this.#d(e);if(this.#e.signal.aborted)return;if(!i)return this.#o=this.downgrade.
-now(),this.#o.send(e);if(!i.ok)return this.listener.frame({goodbye:await js(i)});let r=Promise.resolve(),n=(a,d)=>{if(a===
-"stream"&&(this.#s=`${this.gateway}/v1/frames?stream=${d.id}`),a!=="frame")return;let l=Is(d);l.some(c=>c.welcome&&c.id===
+this.#i=e.hello;let t=yi.get(this.#i),i=t&&await this.#d(e);if(this.#e.signal.aborted)return;if(!i)return this.#o=this.downgrade.
+now(),this.#o.send(e);if(!i.ok)return this.listener.frame({goodbye:await qs(i)});let r=Promise.resolve(),n=(a,d)=>{if(a===
+"stream"&&(this.#s=`${this.gateway}/v1/frames?stream=${d.id}`),a!=="frame")return;let l=Ls(d);l.some(c=>c.welcome&&c.id===
 e.id)&&(r=r.then(t)),r=r.then(()=>l.forEach(c=>this.#l(c))).catch(c=>this.listener.closed(c))},o=a=>n("frame",a);await Xn(
 i,{stop:this.#e,heard:0,tell:o},n).finally(()=>r)}async#d(e){let t=this.gateway+"/v1/session/events?credit",i={signal:this.#e.
-signal},r=await qs(t,this.#i,JSON.stringify(e),i).catch(()=>{});if(!r||r.ok||Ra(r)&&![404,405].includes(r.status))return r;
+signal},r=await Is(t,this.#i,JSON.stringify(e),i).catch(()=>{});if(!r||r.ok||Ra(r)&&![404,405].includes(r.status))return r;
 await r.arrayBuffer()}#l(e){if(e.checkpoint)return this.send({checkpoint:e.checkpoint});if(e.goodbye?.title==="RENEWAL")
 return this.listener.closed(new et);this.#r&&e.id===this.#r.id&&(e.welcome&&(this.#i={...this.#i,token:this.#r.renew}),this.#r=
 void 0,this.#c()),this.listener.frame(e)}#c(){if(this.#n)return;this.#n=!0;let e=async()=>{for(;this.#t.length>0&&!this.#r&&
 !this.#e.signal.aborted;)await this.#h();this.#n=!1};Promise.resolve().then(e).catch(t=>this.listener.closed(t))}async#h(){
 let e=[...this.#t],t=Kn(this.#t);e.length-=this.#t.length,this.#r=e.find(a=>a.renew);let i={signal:this.#e.signal,keepalive:!!e[0].
-report&&t.length<=Pm},r=await Jn(this.patience,t.length,qs(this.#s,this.#i,t,i));if(r.ok)return;let n=await js(r),o={title:Pt,
+report&&t.length<=Pm},r=await Jn(this.patience,t.length,Is(this.#s,this.#i,t,i));if(r.ok)return;let n=await qs(r),o={title:Pt,
 status:409,retry_after_millis:1e3};for(let{id:a,append:d,accept_echo:l}of[...e,...this.#t])d&&l&&this.listener.frame({id:a,
-problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Ca(s){let e=!1,t=new yi;return hr(s,(i,r)=>{let n=()=>new Da(i,r,t);return e?(e=!1,n()):new to(i,r,t,{now:n,next:()=>e=
+problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Ca(s){let e=!1,t=new bi;return hr(s,(i,r)=>{let n=()=>new Da(i,r,t);return e?(e=!1,n()):new to(i,r,t,{now:n,next:()=>e=
 !0})})}var wc=9e4,Da=class{constructor(e,t,i){this.listener=t;this.patience=i;this.pongTime=15e3;this.clockStep=1e3;this.#e=
 new AbortController;this.#s=Promise.resolve();this.#n=!1;this.#r=wc;this.#t={gateway:e,closed:this.#e.signal,hello:{},watch:{},
 following:new Map,streams:new Set,tell:r=>t.frame(r),fail:r=>t.closed(r),reopenSoon:()=>this.#a()},this.#i=new Zn(this.#t)}#e;#t;#i;#s;#n;#r;send(e){
@@ -1820,19 +1820,19 @@ return t?this.#l(t):i||r||n||o?this.#i.change(e):await this.#i.call(e)??(await t
 let t=await this.#i.open();return this.#r=Math.max(wc,3*(t.welcome?.heartbeat_millis??0)),t}#c(e){return vc(this.#t.gateway,
 e,Pa(this.#t.hello),this.#e.signal)}async#h(){[...this.#t.streams].some(n=>Date.now()-n.heard>this.#r)&&this.#a();let e=this.#t.
 hello.user,[{problem:t},i]=await this.#c({list_cursors:{reader:e,timelines:["inbox/"+e]}});if(t?.status===401)return{problem:t};
-let r=String(Date.parse(i??"")||0);return{pong:{cluster_available:(t?.status??0)<500,clock_millis:r}}}};async function Us(s,e,t){let i=t?{Authorization:"Bearer "+t}:void 0,r=e&&{method:"POST",headers:i,body:JSON.stringify(e),
+let r=String(Date.parse(i??"")||0);return{pong:{cluster_available:(t?.status??0)<500,clock_millis:r}}}};async function Fs(s,e,t){let i=t?{Authorization:"Bearer "+t}:void 0,r=e&&{method:"POST",headers:i,body:JSON.stringify(e),
 signal:AbortSignal.timeout(2e4)},n=await fetch("api/"+s,r).catch(()=>{});if(n?.ok)return n.json();if(n?.status===401)throw new nt(
 "This device was signed out. Wipe it, and sign in again.");if(!(n&&n.status<500&&n.headers.get("Content-Type")?.startsWith(
 "text/plain")))throw new Error("The server cannot be reached. Try again later.");let a=(await n.text()).trim();throw new Error(
-`${a.charAt(0).toUpperCase()}${a.slice(1)}.`)}var kc=async()=>(await Us("gateways")).map(s=>s.startsWith("/")?location.origin+
-s:s),xc=()=>Us("search-server"),io=(s,e)=>Us("sign-in",{user:s,device:e}),Ns=class{constructor(e){this.session=e}session;token=()=>Us(
+`${a.charAt(0).toUpperCase()}${a.slice(1)}.`)}var kc=async()=>(await Fs("gateways")).map(s=>s.startsWith("/")?location.origin+
+s:s),xc=()=>Fs("search-server"),io=(s,e)=>Fs("sign-in",{user:s,device:e}),Us=class{constructor(e){this.session=e}session;token=()=>Fs(
 "token",{},this.session);async signOut(e){await this.#e("sign-out",{device:e}).catch(t=>{if(!(t instanceof nt))throw t})}create(e){
 return this.#e("conversations",e)}openGroups(){return this.#e("open-groups",{})}join(e){return this.#e("join",{conversation:e})}leave(e){
 return this.#e("leave",{conversation:e})}add(e,t){return this.#e("members",{conversation:e,members:t})}remove(e,t){return this.#e(
 "remove",{conversation:e,user:t})}rename(e,t){return this.#e("rename",{conversation:e,title:t})}setTimer(e,t){return this.#e(
 "timer",{conversation:e,seconds:t})}setPermissions(e,t){return this.#e("permissions",{conversation:e,...t})}ask(e,t){return this.#e(
 "ask",{conversation:e,seq_id:t})}pushKey(){return this.#e("push-key",{})}subscribe(e){return this.#e("subscription",{subscription:e})}async#e(e,t){
-return Us(e,t,await this.token())}};var Tc=11;function Dm(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===Tc||s.nodeType===Tc)){for(var d=t.length-1;d>=
+return Fs(e,t,await this.token())}};var Tc=11;function Dm(s,e){var t=e.attributes,i,r,n,o,a;if(!(e.nodeType===Tc||s.nodeType===Tc)){for(var d=t.length-1;d>=
 0;d--)i=t[d],r=i.name,n=i.namespaceURI,o=i.value,n?(r=i.localName||r,a=s.getAttributeNS(n,r),a!==o&&(i.prefix==="xmlns"&&
 (r=i.name),s.setAttributeNS(n,r,o))):(a=s.getAttribute(r),a!==o&&s.setAttribute(r,o));for(var l=s.attributes,c=l.length-
 1;c>=0;c--)i=l[c],r=i.name,n=i.namespaceURI,n?(r=i.localName||r,e.hasAttributeNS(n,r)||s.removeAttributeNS(n,r)):e.hasAttribute(
@@ -1852,26 +1852,26 @@ e,"selected")},INPUT:function(s,e){Aa(s,e,"checked"),Aa(s,e,"disabled"),s.value!
 var r=i.nodeValue;if(r==t||!t&&r==s.placeholder)return;i.nodeValue=t}},SELECT:function(s,e){if(!e.hasAttribute("multiple")){
 for(var t=-1,i=0,r=s.firstChild,n,o;r;)if(o=r.nodeName&&r.nodeName.toUpperCase(),o==="OPTGROUP")n=r,r=n.firstChild,r||(r=
 n.nextSibling,n=null);else{if(o==="OPTION"){if(r.hasAttribute("selected")){t=i;break}i++}r=r.nextSibling,!r&&n&&(r=n.nextSibling,
-n=null)}s.selectedIndex=t}}},Bs=1,Mc=11,Oc=3,Sc=8;function Ut(){}function Nm(s){if(s)return s.getAttribute&&s.getAttribute(
+n=null)}s.selectedIndex=t}}},Ns=1,Mc=11,Oc=3,Sc=8;function Ut(){}function Nm(s){if(s)return s.getAttribute&&s.getAttribute(
 "id")||s.id}function Bm(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
 "HTML"){var n=i;i=ae.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=ae.createElement("html"),
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=jm(i);else i.nodeType===Mc&&(i=i.firstElementChild);var d=r.
 getNodeKey||Nm,l=r.onBeforeNodeAdded||Ut,c=r.onNodeAdded||Ut,h=r.onBeforeElUpdated||Ut,p=r.onElUpdated||Ut,y=r.onBeforeNodeDiscarded||
 Ut,T=r.onNodeDiscarded||Ut,F=r.onBeforeElChildrenUpdated||Ut,U=r.skipFromChildren||Ut,de=r.addChild||function(S,P){return S.
 appendChild(P)},A=r.childrenOnly===!0,ee=Object.create(null),le=[];function qe(S){le.push(S)}function je(S,P){if(S.nodeType===
-Bs)for(var K=S.firstChild;K;){var E=void 0;P&&(E=d(K))?qe(E):(T(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
-y(S)!==!1&&(P&&P.removeChild(S),T(S),je(S,K))}function ze(S){if(S.nodeType===Bs||S.nodeType===Mc)for(var P=S.firstChild;P;){
+Ns)for(var K=S.firstChild;K;){var E=void 0;P&&(E=d(K))?qe(E):(T(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
+y(S)!==!1&&(P&&P.removeChild(S),T(S),je(S,K))}function ze(S){if(S.nodeType===Ns||S.nodeType===Mc)for(var P=S.firstChild;P;){
 var K=d(P);K&&(ee[K]=P),ze(P),P=P.nextSibling}}ze(t);function st(S){c(S);for(var P=S.firstChild;P;){var K=P.nextSibling,
 E=d(P);if(E){var N=ee[E];N&&ro(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
 var E=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=E}}function Ke(S,P,K){var E=d(P);if(E&&delete ee[E],!K){var N=h(S,P);if(N===
 !1||(N instanceof HTMLElement&&(S=N,ze(S)),s(S,P),p(S),F(S,P)===!1))return}S.nodeName!=="TEXTAREA"?ti(S,P):_c.TEXTAREA(S,
-P)}function ti(S,P){var K=U(S,P),E=P.firstChild,N=S.firstChild,si,rt,ri,Vs,wt;e:for(;E;){for(Vs=E.nextSibling,si=d(E);!K&&
-N;){if(ri=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=Vs,N=ri;continue e}rt=d(N);var zs=N.nodeType,kt=void 0;if(zs===
-E.nodeType&&(zs===Bs?(si?si!==rt&&((wt=ee[si])?ri===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
-!1):rt&&(kt=!1),kt=kt!==!1&&ro(N,E),kt&&Ke(N,E)):(zs===Oc||zs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
-kt){E=Vs,N=ri;continue e}rt?qe(rt):Fe(N,S,!0),N=ri}if(si&&(wt=ee[si])&&ro(wt,E))K||de(S,wt),Ke(wt,E);else{var Ao=l(E);Ao!==
-!1&&(Ao&&(E=Ao),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=Vs,N=ri}fe(S,N,rt);var Za=_c[S.nodeName];
-Za&&Za(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Bs)ii===Bs?ro(t,i)||(T(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
+P)}function ti(S,P){var K=U(S,P),E=P.firstChild,N=S.firstChild,si,rt,ri,$s,wt;e:for(;E;){for($s=E.nextSibling,si=d(E);!K&&
+N;){if(ri=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=$s,N=ri;continue e}rt=d(N);var Vs=N.nodeType,kt=void 0;if(Vs===
+E.nodeType&&(Vs===Ns?(si?si!==rt&&((wt=ee[si])?ri===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
+!1):rt&&(kt=!1),kt=kt!==!1&&ro(N,E),kt&&Ke(N,E)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
+kt){E=$s,N=ri;continue e}rt?qe(rt):Fe(N,S,!0),N=ri}if(si&&(wt=ee[si])&&ro(wt,E))K||de(S,wt),Ke(wt,E);else{var Ao=l(E);Ao!==
+!1&&(Ao&&(E=Ao),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ri}fe(S,N,rt);var Za=_c[S.nodeName];
+Za&&Za(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?ro(t,i)||(T(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
 Q=i;else if(vt===Oc||vt===Sc){if(ii===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)T(t);else{
 if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,A),le)for(var Do=0,yu=le.length;Do<yu;Do++){var Co=ee[le[Do]];Co&&Fe(Co,
 Co.parentNode,!1)}}return!A&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
@@ -1881,11 +1881,11 @@ e),Nt=s=>document.importNode(g(document,"#"+s).content.firstElementChild,!0);fun
 {childrenOnly:!0,getNodeKey:t=>t instanceof HTMLElement?t.dataset.key:void 0,onBeforeElUpdated(t,i){return i.toggleAttribute(
 "open",t.hasAttribute("open")),t.title&&t.textContent===i.textContent&&(i.title||=t.title),!t.isEqualNode(i)}})}function G(s,e){
 s.textContent!==e&&(s.textContent=e)}function Le(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
-e(i.dataset)})}function Ws({reason:s,message:e}){return s&&s!=="SIGNED_OUT"?Ft({reason:s}).text:e}async function Hs(s,e){
+e(i.dataset)})}function Bs({reason:s,message:e}){return s&&s!=="SIGNED_OUT"?Ft({reason:s}).text:e}async function Ws(s,e){
 let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),g(s,".error").textContent=""}catch(i){g(s,"\
-.error").textContent=Ws(i)}t.forEach(i=>i.disabled=!1)}function no(s,e){s.onsubmit=t=>{t.preventDefault(),Hs(s,()=>e(i=>String(
+.error").textContent=Bs(i)}t.forEach(i=>i.disabled=!1)}function no(s,e){s.onsubmit=t=>{t.preventDefault(),Ws(s,()=>e(i=>String(
 new FormData(s).get(i)??"").trim()))}}function oo(s,e){return e.dataset.colour=String([...s].reduce((t,i)=>(t*31+i.codePointAt(
-0))%1009,0)%6),e}var Gs="service:chat",Ea=Gs+"#bot",$=s=>s===Ea?"Chat bot":C(s).replace(/^user:/,"");var Ki=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
+0))%1009,0)%6),e}var Hs="service:chat",Ea=Hs+"#bot",$=s=>s===Ea?"Chat bot":C(s).replace(/^user:/,"");var zi=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0,optimistic:!0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){
 return this.#t.size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;
 let t=e?50/2:0;this.windows=this.filters.map(()=>{}),this.#s({around:e,count:50-t,after:t})}older(){this.#s({count:this.#e.
@@ -1894,28 +1894,28 @@ count:Math.max(50,this.windows.at(-1).messages.length),after:0})}close(){this.#i
 []}#s(e){let{device:t,changed:i}=this.account;Object.assign(this.#e,e),this.#t=new Set(this.filters),this.#i.forEach(r=>r()),
 this.#i=this.filters.map((r,n)=>t.view(this.id,{...r,...this.#e},o=>{this.windows[n]=o,o.loading?this.#t.add(r):this.#t.
 delete(r),i()})),i()}};var ao={recalled:!0,text:"Message removed",attributes:{},tags:[]},Hm={...ao,text:"This message has disappeared"},La={...ao,
-text:"Message of a blocked user"},Gm=s=>!!H(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Ji=s=>s.type!=="react\
+text:"Message of a blocked user"},Gm=s=>!!H(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Ki=s=>s.type!=="react\
 ion"&&s.type!=="about"&&!Gm(s);function lo(s){return{id:s.message_id,seq:u(s),sender:$(s.sender),text:Tt(s),time:new Date(
 s.client_time??s.server_time??Date.now()),attributes:s.attributes??{},edited:s.sender!==Ea&&!!(s.revision??s.attributes?.
-edited),tags:ue(s),root:L(s),notice:s.sender===Gs,...s.revision?.redacted&&ao,...s.revision?.expired&&Hm}}function Ia(s,e){
+edited),tags:ue(s),root:L(s),notice:s.sender===Hs,...s.revision?.redacted&&ao,...s.revision?.expired&&Hm}}function Ia(s,e){
 return{id:s.id,seq:0,sender:e,text:Tt(s),time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:ue(
 s),root:L(s),edited:s.kind==="edit",target:s.reason==="DIVERGED"?0:s.target,...s.kind==="recall"&&{...ao,text:"Remove th\
 e message"}}}function bt(s,e){let t=Number(s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(
-a=>u(a)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Ji).map(a=>{let d=lo(a),l=s?.streamed?.[d.seq];return{
+a=>u(a)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Ki).map(a=>{let d=lo(a),l=s?.streamed?.[d.seq];return{
 ...d,summary:s?.summaries?.[d.seq],...l!==void 0&&{text:l,streamed:!0},...r.has(d.seq)&&La}}),o=new Map(n.map(a=>[a.seq,
-a]));for(let a of s?.pending??[]){let d=a.kind==="append",l=o.get(a.target);(d?Ji(a):a.reason)?n.push(Ia(a,e)):l&&(l.pending=
+a]));for(let a of s?.pending??[]){let d=a.kind==="append",l=o.get(a.target);(d?Ki(a):a.reason)?n.push(Ia(a,e)):l&&(l.pending=
 a)}return n}var qa=s=>new Intl.DateTimeFormat(void 0,s).format,Rc=s=>s.toDateString()===new Date().toDateString(),$m=qa(
 {dateStyle:"long"}),Vm=qa({dateStyle:"medium"}),ja=qa({timeStyle:"short"}),Fa=s=>Rc(s)?"Today":$m(s),Dc=s=>Rc(s)?ja(s):Vm(
 s);var Cc=32,co=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
 flatMap(({window:e})=>bt(e,this.account.user))}show(e){for(let t of e.slice(0,Cc)){let i=this.#e.get(t)??{};this.#e.delete(
 t),this.#e.set(t,i),i.stop??=this.account.device.view(this.id,{around:t,count:1,optimistic:!0},r=>{i.window=r,this.account.
 changed()})}this.#t(Cc)}close(){this.#t(0)}#t(e){for(let[t,{stop:i}]of this.#e){if(this.#e.size<=e)return;i?.(),this.#e.
-delete(t)}}};var uo=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new Ki(e,t,[{tag:ce(i)}]),this.#e=e.device.
+delete(t)}}};var uo=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new zi(e,t,[{tag:ce(i)}]),this.#e=e.device.
 view(t,{last:i,count:1,optimistic:!0},r=>{this.rootWindow=r,e.changed()})}account;id;root;pager;rootWindow;#e;#t=0;get following(){
 let{messages:e=[],summaries:t}=this.rootWindow??{};return u(e.at(-1))===this.root?!!t?.[this.root]?.following:void 0}get window(){
 return this.pager.windows[0]}markRead(){let{device:e,principal:t}=this.account,i=u(this.window?.messages.findLast(r=>C(r.
 sender)!==t));i<=Math.max(this.#t,this.window?.tagged?.read??0)||(this.#t=i,e.markTagRead(this.id,ce(this.root),i))}close(){
-this.#e(),this.pager.close()}};var ho=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new Ki(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
+this.#e(),this.pager.close()}};var ho=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new zi(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
 new co(e,t.id)}account;timeline;quotes;replies;permissions;members=[];unreadFrom=0;unreadSeen=!1;removed=new Set;#e;#t=0;get pager(){
 return this.replies?.pager??this.#e}get withReplies(){return this.#e.windows[0]}get window(){return this.#e.windows[1]}get reachesUnread(){
 let{messages:[e]=[],older:t,loading:i=!0}=this.window??{};return this.unreadFrom>0&&(!!e&&u(e)<=this.unreadFrom||!t&&!i)}get id(){
@@ -1959,7 +1959,7 @@ current?.timeline.left?void 0:this.current)?.members.map(r=>r.principal)??[],i=n
 r=>r.partner??[])]);i.delete(this.principal),this.live.watch([...i])}take(e){e.kind==="history_changed"&&(this.current?.
 openThread(0),this.#t.forEach(t=>t.removed.clear())),e.kind==="revised"&&e.new.revision?.redacted&&this.#t.get(e.timeline)?.
 removed.add(u(e.new)),e.kind==="arrived"&&this.questions.delete(e.new.message_id)&&this.backend.ask(e.timeline,u(e.new)).
-catch(console.warn),!(e.kind!=="arrived"||e.timeline!==this.openId)&&e.new.sender===Gs&&this.current?.readMembers()}#o(e){
+catch(console.warn),!(e.kind!=="arrived"||e.timeline!==this.openId)&&e.new.sender===Hs&&this.current?.readMembers()}#o(e){
 this.#n?.(),this.#s=void 0,this.#n=void 0,!(!e||this.#t.has(e))&&(this.#n=this.device.window(e,0,1,({timeline:t})=>{t.hidden&&
 (this.#s=t,this.#d(this.#i))}))}#a(){let e=this.current;this.live.show(e&&!e.timeline.left?e.id:""),!(!e||e.pager.isOpen)&&
 (e.open(this.#e),e.readMembers())}#d(e){this.#i=e,e.some(i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=
@@ -1969,7 +1969,7 @@ id)??new ho(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(i.id)}t.forEach(i=
 async function Na({device:s,openId:e},t,i){t.summary?.reactions.some(r=>r.key===i&&r.own)?await s.unreact(e,t.seq,i):await s.
 react(e,t.seq,i)}async function Ic({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.
 seq}/${i}`],limit:20}});return[...new Set(r?.messages?.map(o=>$(o.sender)))].join(", ")+(r?.has_more?" and others":"")}function yt(s,e){let t=document.body.appendChild(Nt(s)),i=g(t,"form");return no(i,r=>e(r).then(()=>t.close())),g(t,".dis\
-miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Hs(i,()=>r().then(()=>t.close()))}}function qc(s){
+miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Ws(i,()=>r().then(()=>t.close()))}}function qc(s){
 let{form:e,run:t}=yt("picker",async()=>{});re(g(e,".emojis"),Lc.map(i=>b("button",{type:"button","data-emoji":i},i))),Le(
 e,({emoji:i})=>i&&t(()=>s(i))),g(e,"button").focus()}var jc=s=>s.split(/[\s,]+/).filter(Boolean);async function Fc(s,e){
 let{backend:t,conversations:i,blocks:r}=s,{form:n,run:o}=yt("create",async c=>{let h={title:c("title"),members:jc(c("mem\
@@ -1995,7 +1995,7 @@ i=>i.startsWith(this.#e)).map(i=>i.slice(this.#e.length)),...this.#t.keys()].fil
 parse(this.#t.get(e)??localStorage.getItem(this.#e+e)??"[]")}#o(e,t){if(this.#t.delete(e),t.length===0)return localStorage.
 removeItem(this.#e+e);try{localStorage.setItem(this.#e+e,JSON.stringify(t))}catch{this.#t.set(e,JSON.stringify(t))}}};var go="chat.devices",Bc=["laptop","phone","tablet"],Wc=()=>{},Ve=()=>JSON.parse(localStorage.getItem(go)??"[]");function Hc(s){
 Wc=s,addEventListener("storage",e=>(e.key??go)===go&&s()),s()}function Ba(s){localStorage.setItem(go,JSON.stringify(s)),
-Wc()}var Gc=()=>`${Bc[Ve().length%Bc.length]}-${crypto.randomUUID().slice(0,8)}`;function Qi(s){let e=Ve(),t=e.findIndex(
+Wc()}var Gc=()=>`${Bc[Ve().length%Bc.length]}-${crypto.randomUUID().slice(0,8)}`;function Ji(s){let e=Ve(),t=e.findIndex(
 i=>i.device===s.device);Ba(t<0?[...e,s]:e.with(t,s))}var $c=s=>Ba(Ve().filter(e=>e.device!==s)),Vc=(s,e)=>Ba(Ve().map(t=>t.
 device===s?{...t,cut:e}:t)),Wa=s=>Ve().some(e=>e.device===s&&e.cut);var Ha="service-worker.js",Km=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>Ha});async function zc(s){
 await navigator.serviceWorker.register(Km?.createScriptURL(Ha)??Ha);let{pushManager:e}=await navigator.serviceWorker.ready,
@@ -2007,7 +2007,7 @@ ushManager"in globalThis&&(this.#e=await this.backend.pushKey()),!!this.#e}async
 requestPermission()!=="granted")throw new Error("The browser blocks the notifications of this site.");await this.backend.
 subscribe(await zc(this.#e)),this.#t(!0)}async turnOff(){!Ve().some(t=>t.push&&t.device!==this.device)&&(await(await(await navigator.
 serviceWorker.getRegistration())?.pushManager.getSubscription())?.unsubscribe(),this.#t(!1)),await this.backend.subscribe(),
-this.#t(!1)}#t(e){let t=Ve().find(i=>i.device===this.device);t&&Qi({...t,push:e})}};function Kc(s){let e=()=>{let t=new URLSearchParams(
+this.#t(!1)}#t(e){let t=Ve().find(i=>i.device===this.device);t&&Ji({...t,push:e})}};function Kc(s){let e=()=>{let t=new URLSearchParams(
 location.hash.slice(1)),[i,r]=[t.get("device"),t.get("conversation")];!i||!r||(history.replaceState(null,"",location.pathname+
 location.search),s(i,r))};addEventListener("hashchange",e),e()}var Jc=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),Jm=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function yo({
 id:s,target:e,attributes:{reply_to:t,reply_seq_id:i}}){if(e)return e;let r=i||Jm.test(s)&&t||"";return t&&/^[1-9]\d{0,14}$/.
@@ -2015,7 +2015,7 @@ test(r)?Number(r):0}function Qc(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes
 n.seq===r:n.id===t)}function vo({sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s}\
  (${e})`:s}function Ga({attributes:s}){let e=t=>typeof t=="string"?t:"";try{return JSON.parse(s.attachments??"[]").map(({
 title:i,name:r,url:n,path:o})=>{let a=e(i)||e(r)||e(o).split("/").at(-1)||"unnamed",d=[n,o].map(e).find(l=>/^https?:/.test(
-l));return d?`File: ${a} ${d}`:`File: ${a}`})}catch{return[]}}var Yi=s=>s.text||(Ga(s)[0]??"");var Qm=200,wo=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
+l));return d?`File: ${a} ${d}`:`File: ${a}`})}catch{return[]}}var Qi=s=>s.text||(Ga(s)[0]??"");var Qm=200,wo=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
 stringify([e,[...t].sort()]);if(i===this.#e)return;this.#i?.abort(),[this.#e,this.#t,this.#i]=[i,void 0,new AbortController];
 let{signal:r}=this.#i;e&&setTimeout(async()=>{let n=await this.#n(e,t,r).catch(()=>{});!n||r.aborted||(this.#t=n,this.account.
 changed())},Qm)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:$(t.sender),time:new Date(
@@ -2034,8 +2034,8 @@ re(g(this.root,".list"),r.slice(0,t?Va:void 0));let n=this.#t.answered?"here and
 length} found ${n}${r.length>Va?`, ${Va} shown`:""}`,a=this.account.status?.listLoaded?"No conversations yet":"Loading t\
 he conversations\u2026";G(g(this.root,".note"),t?o:r.length?"":a)}#n(e){let t={"data-folder":e,"aria-pressed":String(e===
 this.#i)};return b("button",t,e,Yc(this.account.conversations.filter($a[e])))}#r(e){let{pendingNewest:t,newest:i,newestBlocked:r}=e.
-timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Ji(n)?{...lo(n),...o&&La}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
-`${a?.sender}: `:"",l=e.lifetime?"No messages":"No messages yet",c=e.timeline.left?"You are no longer a member":a?d+Yi(a):
+timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Ki(n)?{...lo(n),...o&&La}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
+`${a?.sender}: `:"",l=e.lifetime?"No messages":"No messages yet",c=e.timeline.left?"You are no longer a member":a?d+Qi(a):
 l,{failed:h}=e.timeline,p=e.id===this.account.openId&&"true";return b("li",{"data-key":e.id},b("button",{class:"row","da\
 ta-conversation":e.id,"aria-current":p},...this.#o(e,a),b("span",{class:"flags"},e.lifetime>0&&Nt("timed"),e.timeline.muted&&
 Nt("muted"),e.timeline.pinned&&Nt("pinned")),b("span",{class:"last"},b("span",{class:gt({preview:!0,unsent:h})},h?"Not s\
@@ -2051,15 +2051,15 @@ d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>b("li",{"data-ke
 row found","data-conversation":a.c.id,"data-seq":a.seq},...this.#o(a.c,a),b("span",{class:"preview"},`${a.sender}: `,...a.
 excerpt))))}};function Ym({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>b(
 "button",{class:"thread-row","data-conversation":s,"data-thread":t},`${i} new in a thread${r?" that mentions you":""}`))}
-function Yc(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=ms(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"\
+function Yc(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=hs(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"\
 unread, muted";return i>0&&b("span",{class:gt({badge:!0,dot:!e,quiet:!t})},e>0&&String(e),b("span",{class:"unseen"},r))}
 function Xm(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),b("mark",{},r),
 s.slice(n,n+30),s.length>n+30&&"\u2026"]}var za=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,Xc=s=>s.replace(/(?<![.-])[.-]+$/,"");function Zc(s,e){let t=Xc(s);
 return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function Ka(s,{members:e,account:t}){let i=t.
 principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(za)].flatMap(([,n=""])=>{let o=Zc(n,
-r)??(e.length===0&&Xc(n));return o?o==="all"?_t:is(e.find(a=>a.name===o)?.principal??i+o):[]})}function eu(s){let e=[...s.
+r)??(e.length===0&&Xc(n));return o?o==="all"?_t:ts(e.find(a=>a.name===o)?.principal??i+o):[]})}function eu(s){let e=[...s.
 matchAll(za)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var tu=({tags:s},e)=>s.includes(_t)||s.includes(
-is(e));function iu(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>$(
+ts(e));function iu(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>$(
 i.slice(1)));return s.split(za).flatMap((i,r)=>{if(r%2===0)return[i];let n=Zc(i,t)?.length;return n?[b("span",{class:"me\
 ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Zm=6,xo=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
 "aria-controls",e.id),t.addEventListener("input",()=>{this.#t=0,this.#i=!1});for(let r of["input","keyup","click","blur"])
@@ -2088,7 +2088,7 @@ filter(h=>!d.includes(h))};if(!a)return this.#c({...l,about:{id:e,seq:t,sender:i
 {id:e,seq:a,sender:i,edit:!0};this.#c({...l,about:c,copied:!1,supersedes:e})}focus(){this.#t.focus()}render(){let e=this.
 account.current;this.#d();let{text:t,about:i,refusal:r=""}=this.#o;this.#t.value!==t&&(this.#t.value=t),this.#e.hidden=!e?.
 writable&&!t,this.#t.placeholder=e?.replies?"Reply in the thread":"Write a message",this.#n.render(),G(this.#s,r),this.#i.
-hidden=!i;let n=i?.edit?"Editing":`Replying to ${i?.sender}`;G(g(this.#i,"p"),i?this.#a?`${n}: ${Yi(this.#a)}`:n:"")}#d(){
+hidden=!i;let n=i?.edit?"Editing":`Replying to ${i?.sender}`;G(g(this.#i,"p"),i?this.#a?`${n}: ${Qi(this.#a)}`:n:"")}#d(){
 let{about:e,text:t,copied:i}=this.#o;e&&(this.#a?.recalled||e.seq>0&&this.account.current?.lacksText(e.seq))&&(this.account.
 drafts.replace(this.#r,{text:i?"":t}),this.#d())}#l(e){this.account.drafts.replace(this.#r,e),this.render(),this.focus()}#c(e){
 this.account.drafts.push(this.#r,e),this.render()}#h(){let{about:e,text:t,supersedes:i}=this.#o;this.#l({text:e?.edit||i?
@@ -2108,7 +2108,7 @@ e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[b("
 pener noreferrer"},i),e.slice(i.length)]})}function rf(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}function nu(s){let{user:e}=s.account,t=bt(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
 ...bt(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...bt(o,e),...ru(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
-...nf(s,t),...ru(s)].sort((r,n)=>i(r)-i(n))}function $s(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
+...nf(s,t),...ru(s)].sort((r,n)=>i(r)-i(n))}function Gs(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
 sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function nf({window:s,withReplies:e,account:t},i){let r=bt(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.id)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>(!l.seq||d(l))&&!n.has(l.id))}function ru({
@@ -2116,7 +2116,7 @@ id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&H(t
 "Take back":"React"} ${i.key}`}:[]})}var ou={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function au(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.
 window?.tagged?.count??0,e.filter(c=>c.root).length),o=[...e,...bt(r?s.window:s.withReplies,s.account.user),...s.quotes.
-lines],a=$s(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],T=Fa(c.time),F=!p||Fa(p.time)!==T,U=F&&b("li",{class:"day"},
+lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],T=Fa(c.time),F=!p||Fa(p.time)!==T,U=F&&b("li",{class:"day"},
 T);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||vo(p)!==vo(c),{pending:A,recalled:ee}=c,
 le=i(c),qe=!y||!i(y)||!y.seq,je=A?.state==="queued"||A?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
 own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:A?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
@@ -2131,7 +2131,7 @@ return[!!r&&s.isGone(r)&&b("li",{class:"divider"},"The first message is not avai
 !i?.following?0:i?.replies?.unread??0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?b("but\
 ton",a,"In a thread"):n>0&&b("button",a,du(n),o>0&&b("span",{class:"badge"},` ${o} new`))}var Qa=s=>b("span",{class:"det\
 ail"},...Ja(s));function af({target:s},e,t){let i=e&&{"data-quoted":e.seq,tabindex:!t&&-1};return b(i?"button":"span",{class:"\
-quote",...i},s?"Instead of ":b("span",{class:"unseen"},"In reply to "),e?`${e.sender}: ${Yi(e)}`:"an earlier message")}function df(s,e,t){
+quote",...i},s?"Instead of ":b("span",{class:"unseen"},"In reply to "),e?`${e.sender}: ${Qi(e)}`:"an earlier message")}function df(s,e,t){
 let i=e.sender===s.account.user,r={"data-id":e.id,tabindex:!t&&-1},n=c=>b("button",{...r,"data-do":c},c);if(!e.seq)return!e.
 pending?.reason&&b("div",{class:"actions"},n("Edit"),n("Discard"));if(!s.mayReact)return!1;let o=[...Ua].map(([c,h])=>b(
 "button",{...r,class:"emoji","data-do":"React","data-emoji":c,"aria-label":h},c)),a=b("button",{...r,class:"emoji","data\
@@ -2141,7 +2141,7 @@ reactions??[];return i.length>0&&b("div",{class:"reactions"},...i.map(({key:r,co
 act","data-id":e.id,"data-emoji":r,"aria-pressed":String(o),tabindex:!t&&-1,disabled:!s.mayReact&&""},b("bdi",{},r),` ${n}`)))}
 function cf(s,e){if(!e.reason)return b("p",{class:"state"},ou[e.state]);let{cause:t,text:i,retry:r}=Ft(e,s.timeline),n=(d,l=d)=>b(
 "button",{"data-do":d,"data-id":e.id},l),o=t==="participants-changed"||t==="inherited",a=s.writable&&!o&&t!=="lost"&&e.kind!==
-"recall"&&Ji(e);return b("p",{class:"state"},!o&&`${ou[e.state]}. `,i,r&&n("Retry",o?"Send":t==="conflict"?"Use this tex\
+"recall"&&Ki(e);return b("p",{class:"state"},!o&&`${ou[e.state]}. `,i,r&&n("Retry",o?"Send":t==="conflict"?"Use this tex\
 t":"Retry"),a&&n("Edit"),n("Discard"))}function uf(s,e){let t=s.window?.readBy,i=t?s.account.live.marked.filter(a=>a!==s.
 account.user):s.others,r=s.account.live.reached(i,"read",e),n=s.account.live.reached(i,"delivered",e);if(!s.isGroup||!r.
 length||t&&!t[e])return b("p",{class:"state"},r.length?"Read":n.length?"Delivered":"Sent");if(t)return b("details",{class:"\
@@ -2171,14 +2171,14 @@ this device";G(g(r,".loading"),n.loading&&n.windows[0]&&t.length===0?o:""),i()})
 e),n.loading||this.#a(e))}#r(e){let t=this.account.current;t?.has(e)||t?.pager.open(e),e||this.#e.toEnd(),this.#n=!0,this.
 account.changed()}#o(e,t){if(t.seq||this.focusEnd(),!t.seq||t.reached&&this.#e.scrolled){this.#s=void 0;return}let i=e.withReplies?.
 messages.find(o=>u(o)===t.seq);if(i&&L(i)&&!e.replies&&!t.unread)return this.account.device.markTagRead(e.id,ce(L(i)),t.
-seq),this.#n=!0,e.openThread(L(i),t.seq);let r=t.unread?$s(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
+seq),this.#n=!0,e.openThread(L(i),t.seq);let r=t.unread?Gs(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
 (r??=this.#t.find(({seq:o,notice:a})=>o>t.seq&&!a),this.#s=void 0);let n=r&&this.#e.itemOf(r.seq);n&&(t.reached||n.focus(
 {preventScroll:!0}),t.reached=!0,this.#e.centre(n))}#a({pager:e,hasOlder:t}){let{scrolled:i,nearTop:r,nearBottom:n,atEnd:o}=this.#e;
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
-lu(e,t.atEnd&&this.#i,i),g(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=$s(e,this.#t);e.unreadSeen||=
+lu(e,t.atEnd&&this.#i,i),g(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Gs(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,g(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
-e.pager.loading;let n=this.#t.filter(o=>yo(o)&&i(o.seq)).map(yo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Xi={week:604800,day:86400,hour:3600,minute:60,second:1},mf=[0,30,5*Xi.minute,Xi.hour,Xi.day,Xi.week,4*Xi.week];function Ya(s){
-let[e,t]=Object.entries(Xi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function cu({account:s,id:e,timeline:{
+e.pager.loading;let n=this.#t.filter(o=>yo(o)&&i(o.seq)).map(yo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Yi={week:604800,day:86400,hour:3600,minute:60,second:1},mf=[0,30,5*Yi.minute,Yi.hour,Yi.day,Yi.week,4*Yi.week];function Ya(s){
+let[e,t]=Object.entries(Yi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function cu({account:s,id:e,timeline:{
 timerSeconds:t=0}}){let{form:i}=yt("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...mf,t])].
 sort((n,o)=>n-o);re(g(i,".timers"),r.map(n=>b("label",{class:"choice"},b("input",{type:"radio",name:"seconds",value:n,checked:n===
 t&&""}),n?Ya(n):"Off"))),g(i,":checked").focus()}async function uu(s){if(await s.readMembers(),!s.permissions)throw new Error(
@@ -2232,19 +2232,19 @@ return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live.online.get(d
 length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var bf={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Po=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;this.#t=new po(e.device);let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=
 this.#r("h2").textContent=r;let n=this.#r(".network");n.onchange=()=>Vc(e.device,!n.checked),this.#r(".sign-out").onclick=
-()=>this.#c(),this.#o(t).catch(o=>G(this.#r(".trouble"),Ws(o)))}seat;showBadge;element=Nt("device");#e;#t;#i;#s=!1;#n=0;followSwitch(){
+()=>this.#c(),this.#o(t).catch(o=>G(this.#r(".trouble"),Bs(o)))}seat;showBadge;element=Nt("device");#e;#t;#i;#s=!1;#n=0;followSwitch(){
 this.#r(".notify").ariaPressed=String(!!this.#i?.on);let e=Wa(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||
 e===this.#s)&&(this.#s=e,G(this.#r(".trouble"),""),this.#e.account.device.setOnline(!e))}get badge(){return this.#e?.account.
 badge??0}changed=()=>{this.showBadge(),this.#n||=requestAnimationFrame(()=>{this.#n=0,this.#l()})};show(e){sessionStorage.
 setItem(this.seat.device,e),this.#e?.thread.open(e,0),this.element.scrollIntoView()}close(){this.element.remove(),sessionStorage.
 removeItem(this.seat.device),this.#t.clear(),this.#e?.account.device.close()}#r(e){return g(this.element,e)}async#o(e){let{
-user:t,device:i}=this.seat;this.seat.credentials||(this.seat.credentials=await io(t,i),Qi(this.seat));let{principal:r,session:n}=this.
-seat.credentials,o=new Ns(n);this.#s=Wa(i);let a=await Ta({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,
+user:t,device:i}=this.seat;this.seat.credentials||(this.seat.credentials=await io(t,i),Ji(this.seat));let{principal:r,session:n}=this.
+seat.credentials,o=new Us(n);this.#s=Wa(i);let a=await Ta({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,
 withoutPushes:!0,dial:e,offline:this.#s,onEvent:h=>this.#d(h)}),d=new fo(r,a,o,this.#t,this.changed),l=new So(this.#r(".\
 thread"),d),c=new ko(this.#r(".side"),d,(...h)=>l.open(...h));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=
 ()=>Fc(d,h=>l.open(h,0)),this.#r(".members").onclick=()=>Uc(d.current),this.#r(".back").onclick=()=>{let h=d.openId;d.open(
 ""),this.#l(),c.focus(h)},d.open(sessionStorage.getItem(i)??""),this.#a(new bo(i,o)),this.followSwitch()}async#a(e){if(this.#i=
-e,!await e.arePossible().catch(()=>!1))return;let[t,i]=[this.#r(".notify"),this.#r(".trouble")],r=n=>G(i,Ws(n));t.hidden=
+e,!await e.arePossible().catch(()=>!1))return;let[t,i]=[this.#r(".notify"),this.#r(".trouble")],r=n=>G(i,Bs(n));t.hidden=
 !1,t.onclick=()=>{G(i,""),(e.on?e.turnOff():e.turnOn()).catch(r)},await e.renew().catch(r)}#d(e){let t=this.#e?.account;
 if(t?.take(e),e.kind==="history_changed"&&G(this.#r(".trouble"),"The cluster was restored or replaced. This device now f\
 ollows its history."),e.kind==="refused"&&["OUTDATED","INHERITED"].includes(e.reason)){let o=t?.conversations.find(a=>a.
@@ -2255,20 +2255,20 @@ b("span",n,`${r}: ${Tt(e.new)} `)),i.childElementCount>10&&i.firstElementChild.r
 isConnected)return;let{account:e,sidebar:t,thread:i}=this.#e,{status:r,outbox:n,current:o}=e,a=r?.phase??"connecting";this.
 element.dataset.phase=a;let d=a!=="online"&&n.length?` \xB7 ${n.length} to send`:"",l=a==="online"&&!r?.clusterAvailable,
 c=a==="online"&&!r?.caughtUp?"Updating\u2026":bf[a]+d;if(G(this.#r(".phase"),l?"Waiting for the cluster":c),(a==="failed"||
-a==="stopped")&&r?.error&&G(this.#r(".trouble"),Ws(r.error)),a!=="failed"){for(let p of[".new",".members"])this.#r(p).disabled=
+a==="stopped")&&r?.error&&G(this.#r(".trouble"),Bs(r.error)),a!=="failed"){for(let p of[".new",".members"])this.#r(p).disabled=
 this.#s;this.element.classList.toggle("open",!!o),sessionStorage.setItem(this.seat.device,e.openId);for(let p of this.#r(
 ".announcer").querySelectorAll("span"))(p.dataset.in!==o?.id||o?.lacksText(Number(p.dataset.at)))&&p.remove();e.watch(),
 t.render(),o&&i.render(o)}}async#c(){let e=this.#e?.account;if((e?.outbox.length||!this.#t.isEmpty)&&!confirm("Sign out,\
  and lose the drafts and messages that this device has not sent?"))return;let{user:i,device:r,credentials:n}=this.seat;this.#i?.
-on&&await this.#i.turnOff().catch(console.warn),await e?.device.setOnline(!1).catch(()=>{});try{n&&await new Ns(n.session).
+on&&await this.#i.turnOff().catch(console.warn),await e?.device.setOnline(!1).catch(()=>{});try{n&&await new Us(n.session).
 signOut(r)}catch{if(!confirm("The server cannot be reached, so the session cannot be ended. Wipe this device anyway?"))return e?.
 device.setOnline(!this.#s)}await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${n?.principal??i}#${r}`),
 $c(r)}};var fu=await kc(),yf=()=>new URLSearchParams(location.search).has("sse")?Ca(fu.map(s=>s.replace(/^ws/,"http"))):Sa(fu),Ie=new Map,
 we=g(document,"#sign-in"),Xa=g(document,"#add"),pu=document.title;function gu(){let e=[...new Map([...Ie.values()].reverse().
 map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${pu}`:pu;document.title!==t&&(document.title=
 t)}function Ro(s){we.hidden=!s&&Ie.size>0,Xa.hidden=!we.hidden,g(we,"#three").hidden=Ie.size>0,g(we,"#cancel").hidden=Ie.
-size===0,we.hidden||g(we,"input").focus()}async function bu(...s){for(let e of s){let t=Gc();Qi({user:e,device:t,credentials:await io(
-e,t)})}we.reset(),Ro(!1)}Xa.onclick=()=>Ro(!0);g(we,"#cancel").onclick=()=>{Ro(!1),Xa.focus()};g(we,"#three").onclick=()=>Hs(
+size===0,we.hidden||g(we,"input").focus()}async function bu(...s){for(let e of s){let t=Gc();Ji({user:e,device:t,credentials:await io(
+e,t)})}we.reset(),Ro(!1)}Xa.onclick=()=>Ro(!0);g(we,"#cancel").onclick=()=>{Ro(!1),Xa.focus()};g(we,"#three").onclick=()=>Ws(
 we,()=>bu("histo","ronin","sydney"));no(we,async s=>{await bu(s("user")),g(we.previousElementSibling,".network").focus()});
 Hc(()=>{let s=Ve();for(let[e,t]of Ie)s.some(i=>i.device===e)||(t.close(),Ie.delete(e));for(let e of s){if(!Ie.has(e.device)){
 let t=new Po(e,yf(),gu);Ie.set(e.device,t),we.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Ro(!1)});Kc((s,e)=>Ie.

@@ -31,8 +31,8 @@ export const mayHaveArrived = (op: Operation): boolean => op.maybe || op.state =
 /** Reports whether a draft is an edit that names its message by id. */
 export const isAmendment = (op: MergingDraft): boolean => op.kind === "edit" && !op.target && !!op.targetId;
 
-/** Reports whether the user has cleared a timeline while an operation waited. No screen shows it then. */
-export const isCleared = (t: Timeline, op: Operation): boolean => !!t.clearedIds?.includes(op.id);
+/** Reports whether the user has cleared a timeline while an operation waited. No screen shows it unless it fails. */
+export const isCleared = (t: Timeline, op: Operation): boolean => !op.reason && !!t.clearedIds?.includes(op.id);
 
 /** Reports whether an operation is to be sent. */
 export const waits = (op: Operation): boolean => !op.reason && (op.state === "queued" || op.state === "unknown");

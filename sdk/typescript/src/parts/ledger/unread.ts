@@ -78,7 +78,7 @@ export async function estimate(ledger: Ledger, t: Tracked, c: Tally, first: numb
   const unread = Math.max(0, c.unread + sign * part.unread);
   const unreadMentions = Math.max(0, (c.unreadMentions ?? 0) + sign * (part.unreadMentions ?? 0)) || undefined;
   const next = (own < first && part.nextMention) || (c.nextMention ?? 0);
-  const nextMention = next < own ? (t.mainLine ?? t).nextMention : next;
+  const nextMention = next < own ? ((t.mainLine ?? t).nextMention ?? 0) : next;
   setTally(t, { unread, unreadMentions, nextMention: unreadMentions && nextMention });
 }
 

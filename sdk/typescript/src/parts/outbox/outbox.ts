@@ -4,8 +4,7 @@ import { millisOf, nanosOf, num, seqOf } from "../../encoding.js";
 import { find, span } from "../../intervals.js";
 import { withContent } from "../../message.js";
 import {
-  appendsAloud, conflict, diverged, inherited, isCleared, mayHaveArrived, outdated, takesTimer, waits, writes,
-  type Prepared,
+  appendsAloud, conflict, diverged, inherited, mayHaveArrived, outdated, takesTimer, waits, writes, type Prepared,
 } from "../../operation.js";
 import { saltAttribute, withoutSalt } from "../../salt.js";
 import { corrupt, outboxKey, scanRecords } from "../../store.js";
@@ -120,8 +119,6 @@ export class Outbox {
 
   /** Stops the sending of an operation. It is rejected only if it was certainly not applied. */
   end(op: Operation, reason: string): void {
-    const t = this.ledger.timelines.get(op.timeline)!;
-    if (isCleared(t, op)) this.ledger.change(t.id)!.clearedIds = except(t.clearedIds, op.id); // the user must see it
     op.reason = reason;
     this.setState(op, op.maybe ? "unknown" : "rejected");
   }
@@ -308,6 +305,8 @@ export class Outbox {
     if (!op?.reason) return;
     if (op.reason === diverged) return refuse(this.ledger, timeline, diverged);
     if (op.reason === conflict) op.expectedRevision = await this.#knownRevision(op);
+    const { clearedIds } = this.ledger.timelines.get(timeline)!;
+    if (clearedIds?.includes(id)) this.ledger.change(timeline)!.clearedIds = except(clearedIds, id); // the user saw it
     delete op.restored;
     this.found.delete(op);
     this.revive(op);
