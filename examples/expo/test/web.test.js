@@ -152,7 +152,7 @@ describe("the web build", () => {
     await say(ann, "Or not");
     await ann.getByRole("button", { name: "Discard" }).nth(1).waitFor();
     await shoot(ann, "offline");
-    await ann.getByRole("button", { name: "Discard" }).nth(1).click();
+    await ann.getByRole("button", { name: "Discard" }).first().click(); // the list is inverted
     await ann.getByText("Or not").waitFor({ state: "detached" });
     await ann.goto("about:blank");
     let reachable = false;
