@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -156,6 +157,10 @@ func reviseMessage(w *world, text string) bool {
 				whole = whole.Silently()
 			}
 			op.Replace, op.Attributes = true, whole.Attributes
+		}
+		if text == "" && errors.Is(refusal, tidemark.ErrRedacted) {
+			check(p.submit(op)) // it is already done
+			return true
 		}
 		if err = p.submit(op); err == nil && text == "" {
 			p.recalls[target.id] = true

@@ -45,13 +45,16 @@ type phone struct {
 	blocked map[user]bool
 	// skipped has the ids of the timelines with such an event.
 	skipped sync.Map
+	// reacted has the message that each of its reactions is about.
+	reacted map[tidemark.MessageID]tidemark.MessageID
 }
 
 func newPhone(w *world, u user) *phone { return newPhoneCalled(w, u, "phone") }
 
 func newPhoneCalled(w *world, u user, name string) *phone {
 	p := &phone{
-		ctx: w.ctx, user: u, store: &device.Memory{}, marks: map[roomID]seqID{}, cleared: map[roomID]dialogChange{},
+		reacted: map[tidemark.MessageID]tidemark.MessageID{},
+		ctx:     w.ctx, user: u, store: &device.Memory{}, marks: map[roomID]seqID{}, cleared: map[roomID]dialogChange{},
 		queued: map[tidemark.MessageID]roomID{}, lost: map[tidemark.MessageID]roomID{},
 		lostRecalls: map[tidemark.MessageID]roomID{}, unverified: map[roomID]bool{},
 		evictedReactions: map[tidemark.MessageID]bool{},

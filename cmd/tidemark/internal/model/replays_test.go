@@ -215,7 +215,11 @@ func (p *phone) judgeOutbox(w *world) {
 		for id, room := range written {
 			asks := func(op device.Operation) bool { return op.ID == string(id) && op.Reason != "" }
 			sent := entry{expires: w.expiries[id]}
-			if w.live.rooms[room].find(id) == 0 && !sent.isDue() && !slices.ContainsFunc(outbox, asks) {
+			r := w.live.rooms[room]
+			if target, reacts := p.reacted[id]; reacts && r.find(target) != 0 && r.at(r.find(target)).recalled {
+				continue // nothing is left to do
+			}
+			if r.find(id) == 0 && !sent.isDue() && !slices.ContainsFunc(outbox, asks) {
 				failf("%s has dropped its message %s to %s in silence; its outbox is %+v", p, id, room, outbox)
 			}
 		}

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -98,9 +99,15 @@ func (p *phone) react(w *world, r *room, draft *client.Draft) {
 	e.sender = p.reader()
 	w.log(w.live, "%s sends %s to %s", p, e.tags, r.id)
 	op := device.Operation{Kind: device.Append, ID: string(e.id), Timeline: string(r.id), Attributes: draft.Attributes}
-	if !p.online {
+	if target := e.reaction.Target; target > 0 && target <= r.last() {
+		p.reacted[e.id] = r.at(target).id
+	}
+	switch refusal := w.live.refusalOfEntry(r, p.user, &e); {
+	case !p.online:
 		p.queue(op)
-	} else if succeeds(p.submit(op), w.live.refusalOfEntry(r, p.user, &e)) {
+	case errors.Is(refusal, tidemark.ErrRedacted): // nothing is left to do
+		check(p.submit(op))
+	case succeeds(p.submit(op), refusal):
 		w.live.add(r, e)
 	}
 }
