@@ -2,8 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { eventually, Pane } from "./pane.js";
-import { checkAccessibility, cluster, group, shoot, useChat, visit } from "./visit.js";
+import { checkAccessibility, cluster, group, script, shoot, useChat, visit } from "./visit.js";
 
 useChat("--secure");
 
@@ -146,4 +147,42 @@ test("a chat that was deleted offline stays deleted, and its waiting message is 
   await pim.send("afterwards");
   await oda.row("Others").getByText("pim: afterwards").waitFor();
   assert.equal(await oda.row("pim").count(), 0);
+});
+
+test("a device that returns on a slow link shows no badge but the right one", async (t) => {
+  const page = await visit(t);
+  let delay = 0;
+  await page.routeWebSocket(/connect/, (socket) => {
+    let link = Promise.resolve();
+    const gateway = socket.connectToServer();
+    gateway.onMessage((frame) => (link = link.then(() => pause(delay)).then(() => socket.send(frame))));
+  });
+  await page.reload();
+  const { principal: sender, api, gateway } = await script("quy");
+  const timeline = await api("conversations", { title: "Busy", members: ["ria"] });
+  const push = async (id) =>
+    assert.ok((await gateway("/v1/push", { timeline, message_id: id, sender, type: "text", payload: btoa(id) })).ok);
+  const ria = await Pane.signIn(page, "ria");
+  await push("first");
+  const badge = () => ria.row("Busy").locator(".badge").allTextContents();
+  await eventually(badge, ["1 unread"]);
+  await ria.setNetwork(false);
+  await ria.open("Busy");
+  await ria.send("from the tunnel");
+  await eventually(badge, []);
+  await ria.open("#ubuntu");
+  await Promise.all(Array.from({ length: 200 }, (_, i) => push(`m${i}`)));
+  await api("conversations", { title: "Another", members: ["ria"] });
+  const seen = await ria.row("Busy").evaluateHandle((row) => {
+    const texts = new Set();
+    new MutationObserver(() => row.querySelectorAll(".badge").forEach((b) => texts.add(b.textContent)))
+      .observe(row, { subtree: true, childList: true, characterData: true });
+    return texts;
+  });
+  delay = 50;
+  await ria.setNetwork(true);
+  await ria.row("Another").waitFor();
+  await ria.shows(".phase", "Online");
+  await eventually(badge, ["200 unread"]);
+  assert.deepEqual(await seen.evaluate((texts) => [...texts]), ["200 unread"]);
 });

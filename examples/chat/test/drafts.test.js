@@ -115,7 +115,7 @@ test("typed text", async (t) => {
     await bob.input.press("Enter");
     await bob.shows(".refusal", "You cannot write in this conversation.");
     await bob.holds("half a thought");
-    await shootBoth(bob, "removed");
+    await shootBoth(bob, "removed-draft");
     page.once("dialog", (question) => question.accept());
     await bob.signOut();
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify(localStorage)), /half a thought/);
