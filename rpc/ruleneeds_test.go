@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/client"
 	"tidemark/internal/testbed/bubble"
 )
 
@@ -208,6 +209,20 @@ func TestOnlyADenialInAnInboxStopsAnEdit(t *testing.T) {
 		}
 		if answer := c.ask(denied, recall); answer.err != nil {
 			t.Error(answer)
+		}
+	})
+}
+
+// A refusal on a trail names no grant that would not help.
+func TestARefusalOnATrailNamesWhatHelps(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c, ctx := startMessenger(t), within(t)
+		bob, denied := c.client(c.signIn("bob")), tidemark.ErrPermissionDenied
+		wantRefusal(t, errorOf(bob.Read(ctx, tidemark.AuditTrail)), denied, "needs audit on the cluster")
+		for _, who := range []*client.Client{bob, c.admin} {
+			for _, err := range who.Recipients(ctx, tidemark.AuditTrail) {
+				wantRefusal(t, err, denied, "no grant allows recipients on a trail")
+			}
 		}
 	})
 }

@@ -31,6 +31,9 @@ func need(p *access.Permissions, verbs tidemark.Verbs, id tidemark.TimelineID) e
 	switch {
 	case missing == 0:
 		return nil
+	case id.IsTrail() && !access.TrailVerbs.Has(missing):
+		return &tidemark.TimelineError{Timeline: id, Err: fmt.Errorf("%w: no grant allows %v on a trail",
+			tidemark.ErrPermissionDenied, missing&^access.TrailVerbs)}
 	case id.IsTrail() && !p.OnCluster().Has(tidemark.VerbAudit):
 		missing, where = tidemark.VerbAudit, "on the cluster"
 	case missing&p.Denied(id) != 0:

@@ -161,6 +161,9 @@ func (p *Permissions) Denied(id tidemark.TimelineID) tidemark.Verbs {
 // auditorVerbs are what the verb audit allows on the trails. No other grant allows anything there.
 const auditorVerbs = tidemark.VerbRead | tidemark.VerbTail | tidemark.VerbAck | tidemark.VerbChanges
 
+// TrailVerbs are all that anybody can have on a trail.
+const TrailVerbs = auditorVerbs | tidemark.VerbAckAny
+
 // On returns the verbs that are allowed on a timeline.
 func (p *Permissions) On(id tidemark.TimelineID) tidemark.Verbs {
 	e := p.above(string(id)).plus(p.scopes[string(id)].self)
@@ -170,7 +173,7 @@ func (p *Permissions) On(id tidemark.TimelineID) tidemark.Verbs {
 	if !p.OnCluster().Has(tidemark.VerbAudit) {
 		return 0
 	}
-	return (auditorVerbs | e.allow&tidemark.VerbAckAny) &^ e.deny
+	return (auditorVerbs | e.allow&TrailVerbs) &^ e.deny
 }
 
 // above returns the effect of the grants that apply to all timelines whose ids begin with prefix.
