@@ -24,6 +24,7 @@ async function ask(tab, values, button, shown, within) {
 before(async () => {
   await Promise.all([world.start(), startBrowser().then((b) => (browser = b))]);
   const items = Array.from({ length: 1000 }, (_, i) => ({ timeline: "big/1", message_id: `m${i + 1}` }));
+  items[0].message_id = "9876543210";
   await world.call("TimelineService/AppendBatch", { items });
   for (const id of ["1234567890123", "7"]) await append("big/1", id);
   await world.call("TimelineService/Trim", { timeline: "big/1", first_seq_id: "4" });
@@ -45,6 +46,7 @@ test("a message names who lacks it, and says why", async (t) => {
   await tab.shows(/carol got it in the inbox, but no device has fetched it.* --user=carol/);
   await tab.inspect("lacks");
   await ask(tab, { "For the user": "erin" }, "Explain", /erin was removed/);
+  await ask(tab, { "For the user": "bob#phone " }, "Explain", /bob has read it.* --user=bob /);
 
   await participate("conv/large", writers(...Array.from({ length: 120 }, (_, i) => `u${100 + i}`)));
   await append("conv/large", "m", { sender: "u100" });
@@ -137,7 +139,8 @@ test("a message is found by what the console prints, and a missing one has its c
   for (const [from, shown] of [
     ["1234567890123", /#1001 [^#]* Participants/], ["#1,000", /#1000 [^#]* Participants/],
     ['"7"', /#1002 [^#]* Participants/], ["1,001", /#1001 [^#]* Participants/], ["7", /#7 [^#]* Participants/],
-    ["#50000", /big\/1 ends at #1,002, and has no message id #50000/], ["2026-13-45", /no such time as 2026-13-45/],
+    ["#50000", /big\/1 ends at #1,002\. .* holds no message id "#50000"/], ["2026-13-45", /no such time as 2026-13-45/],
+    ["9876543210", /#1 of "big\/1" was trimmed/],
   ]) await ask(tab, { "From SeqId, time or message id": from }, "Go", shown);
   await tab.inspect("from");
 

@@ -4,7 +4,7 @@ import { useVerb } from "../action.js";
 import type { ExplainedUser, ExplainResponse, Message as Entry, Participant } from "../api.js";
 import { call, settings } from "../client.js";
 import { Content, Reveal } from "../content.js";
-import { seqText } from "../fields.js";
+import { parsed, seqText } from "../fields.js";
 import { command, count, hex } from "../format.js";
 import { useAnswer, useLoad } from "../load.js";
 import { go, href, type Params } from "../route.js";
@@ -74,14 +74,17 @@ function reachText({ reach, first_seq_id }: ExplainedUser): string {
   return texts[reach] ?? reach;
 }
 
+/** Returns the user of a reader, which may name a device too. */
+const userOf = (reader: string) => reader.split("#")[0]!;
+
 /** Everybody lists the participants, with what the answer says of each. A link asks about one of them in full. */
 function Everybody({ of: e }: { of: ExplainResponse }) {
   const { timeline, seq_id } = e.message!;
   const { page, buttons } = useParticipants({ timeline });
   function stateOf({ user, first_seq_id }: Participant) {
     if (BigInt(seq_id) < BigInt(first_seq_id)) return <Badge>joined later, at #{count(first_seq_id)}</Badge>;
-    if (e.message!.sender.split("#")[0] === user) return <Badge>sent it</Badge>;
-    const cursor = e.cursors.find(({ reader }) => reader.split("#")[0] === user);
+    if (userOf(e.message!.sender) === user) return <Badge>sent it</Badge>;
+    const cursor = e.cursors.find(({ reader }) => userOf(reader) === user);
     if (cursor) return <Badge tone="good">{BigInt(cursor.read_seq_id) < BigInt(seq_id) ? "stored" : "read"}</Badge>;
     return e.cursors.length < Number(e.delivered_count) ? "not listed" : <Badge tone="warn">no receipt</Badge>;
   }
@@ -125,11 +128,11 @@ const fields = {
   timeline: { label: "Timeline", required: true },
   seq: { label: "SeqId", api: "seq_id", parse: seqText, excludes: "id" },
   id: { label: "or message id", api: "message_id", excludes: "seq" },
-  user: { label: "For the user" },
+  user: { label: "For the user", parse: userOf },
 };
 
 function Explained({ params }: { params: Params }) {
-  const [[shown, setShown], { timeline, user }] = [useState(false), params];
+  const [[shown, setShown], { timeline, user }] = [useState(false), parsed(fields, params, true)];
   // This page is not live, because Explain reads all cursors and asks every member and gateway.
   const explained = useAnswer(fields, params, async (signal, { seq, id }) => {
     if (!id && !Number(seq)) throw new Error("Give a SeqId from 1 on, or a message id");

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { ReadRequest, ReadResponse, Timeline as Head } from "../api.js";
-import { call, ignoring, type Sparse } from "../client.js";
+import { call, Failure, type Sparse } from "../client.js";
 import { Content, pairs, Reveal } from "../content.js";
 import { seqText } from "../fields.js";
 import { bytes, count, duration, hex, plural } from "../format.js";
@@ -32,9 +32,11 @@ async function startOf({ from: typed, before }: Params, head: Head, signal: Abor
   const seq = /^#?(\d+|\d{1,3}(,\d{3})+)$/.test(from) ? from.replace(/\D/g, "") : undefined;
   if (seq && BigInt(seq) <= BigInt(head.last_seq_id)) return { from_seq_id: seq };
   const request = { timeline: head.timeline, message_id: from.replace(/^"(.+)"$/, "$1"), without_content: true };
-  const found = await call("TimelineService/Get", request, signal).catch(seq ? ignoring(404) : undefined);
-  if (!found) throw new Error(`${head.timeline} ends at #${count(head.last_seq_id)}, and has no message id ${from}`);
-  return { from_seq_id: found.message!.seq_id };
+  const { message } = await call("TimelineService/Get", request, signal).catch((error) => {
+    if (!seq || !(error instanceof Failure) || error.status !== 404) throw error;
+    throw new Error(`${head.timeline} ends at #${count(head.last_seq_id)}. Taken as an id, the ${error.message}`);
+  });
+  return { from_seq_id: message!.seq_id };
 }
 
 /** Reads a page. A read before the first retained message is an error, so it moves up to there. */
