@@ -29,7 +29,7 @@ return e?e.split(`
 `):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Lo(e?di(s.attributes,e):s.attributes);
 return t.length===0||Eo(t)?[]:t}function di(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Ue]:i.join(`
-`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),Io=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var x={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,rd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),Io=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,rd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
 s)<=Ys?Number(s):0;function ge(s){return 1e3*rd(s.attributes?.[is])}var ci=s=>rd(s.attributes?.["tidemark.timer"]),j=s=>Math.
 max(s.floor,(s.expired??0)+1),Xs=s=>!/^(inbox\/|settings\/|_)/.test(s),nd=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
@@ -39,7 +39,7 @@ readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsen
 "newestBlocked","notificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quie\
 tReactions","reactionKeys","reactionsPerUser","quietRun","conversation","clearedIds","withdrawn"],he="tidemark.silent";function _e(s,e=0){
 return{id:s,priority:k.Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,
-counted:e,stale:!1,consumed:e,activityMillis:0,doubt:x.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Me="OUTDATED",qo=s=>!!s.reason&&!s.adrift,
+counted:e,stale:!1,consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Me="OUTDATED",qo=s=>!!s.reason&&!s.adrift,
 Mt=s=>s.kind==="append"&&!(he in s.attributes),ss=s=>s.maybe||s.state==="sending"||s.state==="sent",ui=s=>s.kind==="edit"&&
 !s.target&&!!s.targetId,Zs=(s,e)=>!e.reason&&!!s.clearedIds?.includes(e.id),Oe=s=>!s.reason&&(s.state==="queued"||s.state===
 "unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",hi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
@@ -55,8 +55,8 @@ entries(a??{}).flat();for(let F of[...c,c.join("")])Ne("attributes",F,4096);v(a?
 ve an empty key"),Wt("tags",Lo(a));let h=e==="append"&&a?.[he]!==void 0;v(h||!H(s),"tags","has a reaction, which must be\
  a silent append"),v(!d||jo(d),"client_time","must be in RFC 3339"),X("target",r);let p=e==="edit"||e==="recall",y=p?r>0||
 ui(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave without a target, or edit or recall with on\
-e");let T=s.timerSeconds??0;v(T!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
-erSeconds",T),v(T<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
+e");let x=s.timerSeconds??0;v(x!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
+erSeconds",x),v(x<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
 replace||e==="edit"&&!s.merge,"replace","goes with an edit only, and not with merge"),l!==void 0&&(v(p,"expectedRevision",
 "goes with an edit or a recall only"),X("expectedRevision",l))}function Wt(s,e){let t=Eo(e);v(!t,s,t??"")}function ld(s,e,t){
 Xe(s),Ne("type",e,255),v(Bt(t)<=16384,"payload","must have at most 16 KiB")}var cd={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
@@ -361,8 +361,8 @@ flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var 
 new M("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=setTimeout(()=>o(new M("DEADLINE_EXCEEDED",
 `the sync took over ${i} ms${d}`)),Math.min(i,2**31-1));t?.addEventListener("abort",a),r.push(()=>clearTimeout(c),()=>t?.
 removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:y})=>d=y?": "+y.message:""));let h=()=>r.push(s.observe(
-{of:"synced"},n,p)),p=y=>{if(y.reason!==Pd)return o(y);d=": "+y.message;let T=setTimeout(h,1e3);r.push(()=>clearTimeout(
-T))};h()}).finally(()=>r.forEach(n=>n()))}async function Ko(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
+{of:"synced"},n,p)),p=y=>{if(y.reason!==Pd)return o(y);d=": "+y.message;let x=setTimeout(h,1e3);r.push(()=>clearTimeout(
+x))};h()}).finally(()=>r.forEach(n=>n()))}async function Ko(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
 reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Pd,zs(i.problem).message);if(i.problem&&e.
 length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>Ko(s,d,t)))).flat()}let{
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
@@ -462,8 +462,8 @@ this.#e.delete(t)&&e.deletes.push(Yo(t))}};var At={refused:!1,unfollowable:!1,un
 movedBack:!1,lowers:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function qi(s){let e=new Map(
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var ji="broadcast",mt=-1/0;function Fi(s,e){
 return Object.assign(_e(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ws,
-expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:gs(),brought:0,untold:[]})}var q=s=>s.doubt!==x.NoDoubt||s.fromNow||
-!!s.joinedMillis;function se(s){s.doubt||=x.Suspected}function tt(s,{first:e,last:t}){s.wanted=O(s.wanted,f(Math.max(e,j(
+expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:gs(),brought:0,untold:[]})}var q=s=>s.doubt!==T.NoDoubt||s.fromNow||
+!!s.joinedMillis;function se(s){s.doubt||=T.Suspected}function tt(s,{first:e,last:t}){s.wanted=O(s.wanted,f(Math.max(e,j(
 s)),Math.min(t,s.complete)))}function Et(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(_,s.wanted)),s.wanted}
 var Ui=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Lt(s){
 s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function Zo(s){s.markedUnread&&(s.unsent=zt(
@@ -534,7 +534,7 @@ Zt:Xt)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys
 e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var Fd=s=>Oe(s)||!!s.adrift&&s.reason===V,Br=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.unsure=!1;this.#e=0;this.#t=""}#e;#t;load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||this.
 outbox.operations.some(Fd);for(let n of t.values())n.found=Ar(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
-r.doubt===x.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
+r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
 config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=r,e.former=Zt(
 e.former,i),this.ledger.storeAccount(),this.ledger.change("inbox/"+i.replace("#","/"))}ask(){if(!this.unsure||this.link.
 busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.ledger.inbox]};this.link.ask("identify",{list_cursors:e},
@@ -631,7 +631,7 @@ for(let i of this.#e.size>0?t:e.keys()){let r=e.get(i);this.#e.delete(i),r&&(thi
 overtaken=!1)}this.shown.clear(),t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){
 let i=t?this.#e.keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(
 r)).sort(W)}};var Qd=64,Yr={with_previews:!0,max_bytes:262144},Yd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
-x.Restored&&!s.leftAt,Qr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
+T.Restored&&!s.leftAt,Qr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
 n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new _s;this.#e=Qd}#e;reset(){this.pageToken="",this.roll=new _s,
 this.#e=Qd}async#t(e,t,i=0){let r=m(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&Ui(e)&&
 !this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,Vd(e,t)),e.
@@ -652,8 +652,8 @@ m(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.rese
 account.missed&&Object.assign(r,At),r.listed=!0,na(r,e.threads),Dt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((eh(e)||
 this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.ledger.
 isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken)return this.link.relist();e.listed=!1,e.threads&&={...e.
-threads,...Wr},e.role||na(e);let i=this.ledger.account.missed||e.doubt===x.Restored;i||=t&&e.refused&&this.outbox.awaitsEcho(
-e),i||=t&&e.doubt!==x.NoDoubt,(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.
+threads,...Wr},e.role||na(e);let i=this.ledger.account.missed||e.doubt===T.Restored;i||=t&&e.refused&&this.outbox.awaitsEcho(
+e),i||=t&&e.doubt!==T.NoDoubt,(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.
 unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1),!this.
 ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}#s(e,t){if(!e.with_previews||t?.title!==
 "INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(
@@ -682,7 +682,7 @@ r;this.resets=n;this.cursors=o}#e={};get synced(){return!!this.#e.synced}isCurre
 link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!r}beginListing(){this.cursors.reset(),Zd(this.ledger,this.link);
 for(let r of this.ledger.timelines.values())r.unseen||=r.stale;this.ledger.account.forgotten?.length&&this.link.relist();
 let{token:e,inboxMillis:t=0}=this.ledger.account,i=!e||Math.abs(this.ledger.now-t)>=oh;this.#e={probes:i,inboxAsked:i,inboxFrom:this.#t.
-complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===x.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
+complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===T.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
 inbox)}greet(){if(!this.link.hasState)return this.#s(nh);this.link.greeted=!1,this.#e.inboxAsked=!0,this.cursors.askCursors(
 [this.#t])}prepare(){if(!this.link.busy.has("count")){if(!this.link.hasState)return this.#s(Yr.max_bytes);!this.#e.probes||
 this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([this.#t]))}}holdsInbox(e){return e===this.#t&&Ce(this.ledger,
@@ -693,7 +693,7 @@ let{inboxAsked:e,syncAt:t=0}=this.#e,i=this.link.listed&&!this.cursors.pageToken
 link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.changed=!1,this.#e.syncAt=this.ledger.now+rh);
 let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.ledger.account.token,with_previews:!0,max_bytes:e};
 this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>r?this.#n(r,t):(this.link.listed&&=!t,I(n)||this.link.
-relist(),this.link.pause(n)))}async#n(e,t){if(this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===x.
+relist(),this.link.pause(n)))}async#n(e,t){if(this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===T.
 Restored,this.link.blocksVersion=m(e.blocks_version),e.from_start&&this.ledger.account.token&&(this.ledger.setToken(),this.
 ledger.endRefusals()),!this.link.listed||this.link.greeted||!this.blocks.isOutdated())return this.#r(e,t);this.blocks.list(
 "count",()=>(this.link.listed&&=!this.blocks.isOutdated(),this.#r(e,t)))}async#r(e,t){let i=!this.link.hasState||!this.#e.
@@ -715,10 +715,10 @@ takeJoin(e.timeline,D(e.joined_at)),this.link.awaitsSync()&&Xd(this.ledger.chang
 ledger.emit({kind:"refused",timeline:e.timeline,reason:Me}),await this.cursors.takeListed({...e,last_server_time:e.active_at,
 preview:{...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.
 dialog=t,i.channel=e.channel||void 0,i.quietReactions=e.quiet_reactions||void 0,i.reactionKeys=e.reaction_limits?.keys?.
-length?e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.per_user||void 0,!i.hiding&&i.doubt!==x.Restored&&
+length?e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.per_user||void 0,!i.hiding&&i.doubt!==T.Restored&&
 (i.hiddenAt=i.dialog.hiddenBefore||void 0,m(e.last_seq_id)>=i.complete&&(i.revived=void 0)),e.hidden&&(i.hiddenTo=m(e.last_seq_id)),
 !e.hidden&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=i.dialog.hiddenBefore),(m(e.last_seq_id)>=i.complete||i.doubt===
-x.Restored)&&(i.activityMillis=D(e.active_at)),q(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===m(e.last_seq_id)&&
+T.Restored)&&(i.activityMillis=D(e.active_at)),q(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===m(e.last_seq_id)&&
 (i.digest||=dh(e)))}async#l(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.ledger,!this.ledger.
 account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)continue;let o=r===this.ledger.settings&&n.priority>k.Background;
 if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.readmit(this.ledger.change(r)):this.ledger.isSynced(n)||o&&
@@ -726,7 +726,7 @@ if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.readmit(this.ledger
 n,!t)),!this.link.listed)return}i&&(this.ledger.account.inboxMillis=this.ledger.now,this.ledger.storeAccount()),this.cursors.
 pageToken="",this.#e.synced=!0,this.#e.inboxAsked=!1,this.link.compared=!0,await this.cursors.endList(),this.ledger.setToken(
 e)}takeDialogsChanged({access:e}){this.link.resync(),e&&(this.link.grants++,this.ledger.endRefusals())}mayList(){return this.
-ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.doubt===x.NoDoubt||this.#t.refused):!0}};function ah(s){return B(
+ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.doubt===T.NoDoubt||this.#t.refused):!0}};function ah(s){return B(
 {exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,
 hiddenBefore:m(s.hidden_before_seq_id),timed:!!s.muted_until||void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&
 li.find(e=>fs[e]===s.notification_level),joinedMillis:D(s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}
@@ -851,12 +851,12 @@ R(l)),e.unsummed&&=_(e.unsummed,R(l))),w(o.replies,l)&&(n.replies=O(n.replies,R(
 []).map(y=>({key:y.key,count:m(y.count),own:!!y.own})),h=Ms(l.replies),{following:p}=l;await this.changeSummary(e,u(l),y=>Object.
 assign(y,{at:r,reactions:c,replies:h,following:p}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
-void:[],reactions:[]},{gaps:c}=ie(e,t),h=ie(e,{}).gaps,p=new Map,y=new Set,T=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
+void:[],reactions:[]},{gaps:c}=ie(e,t),h=ie(e,{}).gaps,p=new Map,y=new Set,x=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
 let{next:U}=l,de=w(c,U)??w(h,U)??w(e.views.void,U);if(de){l.next=a?de.last+1:de.first-1,F=0;continue}if(l.lacks===0&&!a||
-!w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,T),Fe=a?f(U,kh(e.intervals,U,je)):f(yd(
+!w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,x),Fe=a?f(U,kh(e.intervals,U,je)):f(yd(
 e.intervals,U,je),U),ze=await this.ledger.read(e,Fe);for(let fe of ze)p.set(u(fe),fe);let st=ze.some(ve)?await this.readSummaries(
 e,Fe):[];for(let fe of st)fe.replies.count>0&&y.add(fe.seq)}let A=p.get(U);if(A.revises?.expired||ve(A)&&!y.has(U)){l.void=
-O(l.void,R(U)),l.next+=o,T++;continue}let ee=cs(t,A),le=ee&&this.ledger.isMessage(A),qe=ee&&(be(A)||t.tag);if(!ee&&l.passed>=
+O(l.void,R(U)),l.next+=o,x++;continue}let ee=cs(t,A),le=ee&&this.ledger.isMessage(A),qe=ee&&(be(A)||t.tag);if(!ee&&l.passed>=
 n||l.lacks===0&&(le||qe))break;le&&l.messages.push(A),!ee&&H(A)&&(l.reactions=O(l.reactions,R(U))),l.next+=o,qe?l.lacks--:
 (l.passed++,ee&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<j(e))return Ms();let r={
 ...i,read:Math.max(i.read,Si(e,t),Te(t)&&Pi(e))},n=Math.max(r.read+1,j(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
@@ -906,7 +906,7 @@ let r=m(t.read_seq_id),n=m(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max
 s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,m(t.
 main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads=
 {...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var _h=64,ol=32,Mh=1e4,un=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
-0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===x.NoDoubt&&$e(e)&&!e.rewound&&
+0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===T.NoDoubt&&$e(e)&&!e.rewound&&
 !e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.length>0&&(this.#i||
 this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(h=>this.#r(h)??[]),n=t>=(this.#t[0]?.
 askAt??1/0),o=this.#i||n||e.some(h=>this.#n(h));this.link.reportAround(it.idle);let a=r.length>0&&this.#s(o||i.length>0),
@@ -944,9 +944,9 @@ ne");this.found.add(e),e.state==="sending"&&Object.assign(e,{state:"unknown",may
 return this.#e=!1,e}operation(e,t){return this.operations.find(i=>i.timeline===e&&i.id===t)}waiting(e){return this.operations.
 filter(i=>i.timeline===e&&Mt(i)&&!i.reason).map(i=>i.id)}nextOrder(){return(this.operations.at(-1)?.order??0)+1}enqueue(e){
 let{kind:t,id:i,timeline:r,target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:h,
-expiresAt:p,expiresMillis:y,targetId:T}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,
+expiresAt:p,expiresMillis:y,targetId:x}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,
 order:this.nextOrder(),state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...B({expectedRevision:c,
-timerSeconds:h,expiresAt:p,expiresMillis:y,targetId:T})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).
+timerSeconds:h,expiresAt:p,expiresMillis:y,targetId:x})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).
 dialog?.joinedMillis??0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(
 Bo(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#a(e),t==="sent"&&Qe(e)){let i=ft(this.ledger.
 timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=Li(i,D(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
@@ -1002,7 +1002,7 @@ ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!
 e.id).audience={...r,outdated:d})}needsAudience(e){return fn(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
 e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&hi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
 timeline:e.id,page_size:Sh}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("audience",i,async({list_participants:r,
-participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==x.Restored&&this.#i(
+participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==T.Restored&&this.#i(
 this.ledger.change(e.id),n||await Ph(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&hi(o)),
 n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(
 o):this.outbox.end(o,Je);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||this.#t!==e},i&&(e.audience.
@@ -1017,13 +1017,13 @@ r;this.first=n;this.recalls=[];this.writes=[];this.#e=new Map;this.#t=new Map}#e
 revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,m(e.revises.revision)-1),!(!e.revises.redacted||!gn(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await yn(this.ledger,t,i),reason:i>this.equal?V:""})}async takeMessage(e){
 let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=gn(this.ledger,e)&&H(e);if(o&&(this.writes=this.writes.filter(
-T=>dt(T)!==o.target||H(T)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!gn(
+x=>dt(x)!==o.target||H(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!gn(
 this.ledger,e)&&!gn(this.ledger,n))return;r<=i?this.recalls.push(await yn(this.ledger,t,r)):this.#i(e);return}let{type:a,
 payload:d,attributes:l}=e,c=ft(t,D(e.server_time)),h={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
 maybe:!0,restored:fn(t),expiresMillis:c};Gi(h,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
 reader){if(!this.ledger.account.former?.includes(p))return;h.sender=p,h.reason=me}if(r>i)ul(t,h,e),this.writes.push({...h,
-clientTime:e.client_time});else{let T=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...h,
-kind:"edit",id:y,target:r,expectedRevision:T})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
+clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...h,
+kind:"edit",id:y,target:r,expectedRevision:x})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
 this.ledger.reader&&(this.t.recalled=Zt(this.t.recalled,e.message_id))}async adapt(e){let{equal:t}=this,i=await this.ledger.
 get(this.t,e.target);if(!i||e.reason===V||e.reason===me)return;if(e.target>t&&e.kind==="recall")return this.#i(i),this.outbox.
 remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.kind==="append"&&o.id===i.message_id),n=this.#t.
@@ -1070,9 +1070,9 @@ t==="MESSAGE_NOT_FOUND";if(e.kind!=="leave")return t==="REDACTED"&&!!H(e);let i=
 quit?.includes(i.id)||!!i.left&&!!i.leftAt)&&(t==="PERMISSION_DENIED"||t==="TIMELINE_NOT_FOUND")}async function _l(s,e,t){
 for(let i of e.operations){if(i.timeline!==t.id||i.kind!=="edit"||i.reason!==lt||i.adrift)continue;let r=await s.shown(t,
 i.target);r&&kl(r,i)&&e.finish(i)}}var Ah=8,Eh=16,Lh=131072,Ih=8192,xn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}#e=new WeakMap;#t;sendOutbox(){
-this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===x.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!dr(
+this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===T.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!dr(
 this.ledger.account))return;let e=Ih;this.#i((t,i)=>{let r=Bt(i.payload)+te(i.type+Object.entries(i.attributes).flat().join(
-"")).length;return i.kind!=="append"||i.restored||t.doubt!==x.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
+"")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
 let n=this.ledger.timelines.get(r.timeline);if(!Oe(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
 r,o)||!e(n,r))i.add(n);else if(hi(r)&&(n.left||n.refused))this.outbox.end(r,Je);else if(hi(r)||r.adrift&&this.#n(r)||this.#r(
@@ -1111,21 +1111,21 @@ get(e),a=n.first!==o?.first||n.last!==o.last,d=Se(e.intervals,{first:Math.max(i+
 ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==n||this.ledger.change(e.id).complete!==
 r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.title==="TIMELINE_NOT_FOUND";!o&&
 !d&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=this.link.failedFor(e,a):(!o||!this.#i(e,o))&&await this.#s(e,o,d,i)})}async#s(e,t,i,r){
-if(e.id===this.ledger.inbox&&e.doubt===x.Restored){let n=t?ua(e,t):i,o=m(t?.timeline?.first_seq_id),a=m(t?.equal_to_seq_id),
+if(e.id===this.ledger.inbox&&e.doubt===T.Restored){let n=t?ua(e,t):i,o=m(t?.timeline?.first_seq_id),a=m(t?.equal_to_seq_id),
 d=Math.max(a,o>=e.floor?o-1:0);await this.#o(e,a,n?d:e.complete,n)}i?await this.#r(e,r):t?await this.#n(e,t,r):await this.
-stream.raiseFloor(e,e.complete+2),e.doubt===x.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.rewindTags(e,m(
-t?.equal_to_seq_id))),e.doubt=x.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){let r=m(t.timeline?.
+stream.raiseFloor(e,e.complete+2),e.doubt===T.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.rewindTags(e,m(
+t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){let r=m(t.timeline?.
 first_seq_id),n=m(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.fromNow)return;let o=m(
 t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,ua(e,t)){let a=w(e.intervals,
 e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);let c=Math.min(Math.max(
 o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});let h=await this.
 restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,h)}else
-e.doubt===x.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,
-e.complete)&&(e.digest=""),e.doubt===x.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),Lt(
+e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,
+e.complete)&&(e.digest=""),e.doubt===T.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),Lt(
 e),Fh(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
 holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#r(e,t){
 await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t,i,r){let n=D((await this.ledger.
-get(e,i))?.server_time)||+r;for(let o of this.ledger.timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==x.Restored||
+get(e,i))?.server_time)||+r;for(let o of this.ledger.timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==T.Restored||
 this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??
 n)))}this.link.relist()}};function ua(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<
 s.complete}function Fh(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,
@@ -1171,12 +1171,12 @@ Ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Gh(s,e){if(e.in
 intervals.slice(1,Pl/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Dl)&&(await s.read(e,t)).every(i=>s.refersToConversation(
 i)||s.isParticipation(i)))return Ps(s,e,t),!0;return!1}var $h=1024,Vh=64,Al=1e4,Pn=class{constructor(e,t){this.ledger=e;this.link=t;this.consumed=new Set;this.#e=[];this.#t=!1}#e;#t;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete,l=Math.min(e.around||e.last||d,d),c=n?Math.
-min(l,a[0]??l):1,h=(!e.last||e.last>d)&&!o,p=h?d:Math.max(l,...a.slice(-1)),y=f(c,p),T=e.tag?a.map(R):void 0;this.#i({timeline:t.
-id,view:JSON.stringify(e),read:y,tagged:T,loading:r,grows:h})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
+min(l,a[0]??l):1,h=(!e.last||e.last>d)&&!o,p=h?d:Math.max(l,...a.slice(-1)),y=f(c,p),x=e.tag?a.map(R):void 0;this.#i({timeline:t.
+id,view:JSON.stringify(e),read:y,tagged:x,loading:r,grows:h})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
 read:f(t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,
 e].slice(-Vh)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??
 await Sn(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
-return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==x.NoDoubt||e.lostAfterMillis?"has yet to\
+return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==T.NoDoubt||e.lostAfterMillis?"has yet to\
  be compared with the cluster's":e.id===this.ledger.settings?"must not be that of the settings":""}#s(e){let t=e.id===this.
 ledger.inbox?e.complete-Rl:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#n(e){
 let t=e.complete;for(let i of this.#e)i.timeline!==e.id||!i.grows||i.read.last>=e.complete||(i.seeBy??=this.ledger.now+Al,
@@ -1237,21 +1237,21 @@ keys()??[])r<=t&&i.delete(r)&&this.#t--}missing(e){let t=Et(e),i=e.complete+1;fo
 sort(([o],[a])=>o-a))n||(t=O(t,f(i,r-1)),i=r+1);return O(t,f(i,e.announced)).slice(0,Yh)}pullAt(e){let{quiet:t,age:i}=e.
 priority===k.OnScreen?Jh:Qh,{lastPush:r,since:n}=this.#n(e);return e.wanted.length>0||e.allowance?mt:Math.min(r+t,n+i)}};var En=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,ws),e.overtaken=!0}readmit(e){this.beginTurn(e),e.left&&e.
-doubt===x.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
+doubt===T.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
 void 0,e.views=gs(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.
 assign(e,It),De(e,It),e.stale=!1,this.outbox.dropSent(e)}forget(e){e.conversation&&this.ledger.hasDialog.set(e.id,!0);for(let t of this.
 outbox.operations)t.timeline===e.id&&this.outbox.discard(t);this.ledger.drop(e,f(1)),this.holes.unpark(e),this.link.unfollow(
 e),e.turn++,this.link.setForgotten(e.id,!!e.dialog?.exists),this.ledger.deleteKey(sr(e.id)),this.ledger.deleteKey(as(e.id)),
 this.ledger.shelves.forget(this.ledger.batch,e.id),this.ledger.timelines.delete(e.id),this.ledger.pending.delete(e)}takeHistory(e){
 let t=ar(e);if(t!==this.ledger.account.history){if(this.ledger.account.history){this.ledger.emit({kind:"history_changed"});
-for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(i);r.doubt=x.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},
+for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(i);r.doubt=T.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},
 r.revived=r.hiddenTo=void 0,r.threads&&(r.unsentRead=Math.min(Pi(r),r.read,r.complete)||void 0),this.holes.unpark(r)}this.
 audiences.doubtAudiences(),this.outbox.resendSent(),this.ledger.account.restored=!!this.ledger.account.quit?.length||void 0,
 this.link.relist()}this.ledger.account.history=t,this.ledger.storeAccount()}}beginAnew(e){e.counted=e.complete,e.uncounted=
 !0,e.stale=e.id!==this.ledger.inbox,e.subscribed=e.unackable=!1}async vanished(e,t,i){i||=e.complete>0||this.outbox.awaitsEcho(
 e),i&&this.ledger.emit({kind:"deleted",timeline:e.id,from:e.complete}),e.left&&await this.restore.keepUnverified(e,e.complete+
 1);let r=e.announced;for(let o of["rewound","hiding","hiddenAt","joinedMillis","attributes"])e[o]=void 0;e.clearedTo=e.revived=
-e.hiddenTo=e.threads=e.mainLine=e.timerSeconds=void 0;let n=e.doubt===x.Restored&&!e.left?await this.restore.lostOperations(
+e.hiddenTo=e.threads=e.mainLine=e.timerSeconds=void 0;let n=e.doubt===T.Restored&&!e.left?await this.restore.lostOperations(
 e,0,1):[];await this.rewind(e,0,0),this.restore.rewindOutbox(e,0),this.restore.repeat(e,n.filter(o=>o.kind==="append"),"\
 TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,r!==t&&(e.announced=r)}async refetchRevised(e,t){if(e.id!==this.ledger.
 inbox)for(let i of await this.ledger.read(e,f(1))){if(i.source||u(i.revision)<=t)continue;let r=f(u(i),u(i));this.ledger.
@@ -1297,7 +1297,7 @@ redactCopies(e,t),!0;return!1}async#s(e){let{source:t={}}=e,i=this.ledger.change
 max(1,u(t))-1;if(t.gone){if(!i||u(t)<i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;i??=await this.ledger.
 create(t.timeline,n),i.left&&!r&&this.resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.raiseFloor(i,
 m(this.link.ahead.get(i.id)?.floor_seq_id));let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(i,
-a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===x.Restored;if(d&&!i.left)return Ge(i,i.complete+1);
+a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ge(i,i.complete+1);
 i.complete>=u(a)&&!d||(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.revisions.revise(i,a)}async raiseFloor(e,t){
 if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit({kind:"trimmed",timeline:e.id,from:e.floor,
 to:t});let i=f(1,t-1);this.ledger.drop(e,i),He(e,r=>_(r.gaps,i)),e.floor=t,e.wanted=_(e.wanted,i),e.uncounted=e.overtaken=
@@ -1319,9 +1319,9 @@ let i=Ts(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.ra
 let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,Ts(o));i||(i=await this.ledger.create(r,a-1),i.floor=
 a,i.joinedMillis=D(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.returned=!1,this.ledger.emit({kind:e,timeline:r,
 role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.jump(
-e,t))}async depart(e,t=!1){t||Lr(this.ledger,e,Ar(e)??{},Me),e.doubt===x.Suspected&&(e.doubt=x.NoDoubt),e.joinedMillis=void 0,
+e,t))}async depart(e,t=!1){t||Lr(this.ledger,e,Ar(e)??{},Me),e.doubt===T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,(!t||!e.dialog?.exists)&&
-(e.threads&&={...e.threads,...Wr}),e.audience=void 0,(this.ledger.account.missed||e.doubt===x.Restored)&&Ge(e,e.complete+
+(e.threads&&={...e.threads,...Wr}),e.audience=void 0,(this.ledger.account.missed||e.doubt===T.Restored)&&Ge(e,e.complete+
 1)}async takeRole(e,t){let i=zr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.
 assign(e,At);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,
 timeline:e.id,role:i,to:m(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.
@@ -1343,15 +1343,15 @@ e.views.unrevised=[t.forward?f(t.first,e.complete):f(1,t.last)],e.views.replied=
 this.ledger.stats.pulls++,this.#e(e,{read:i},async r=>{if(e.views.pages=[],!r.problem)return this.#i(e,t,r.read??{});e.views.
 postponed.push(ps(t)),e.views.retryAt=this.ledger.now+em})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
 raiseFloor(e,Math.max(m(r?.first_seq_id),m(i.floor_seq_id)));let o=m(i.next_seq_id),a=t.forward&&o?f(o):f(1,o),d=_(_(e.views.
-unrevised,f(1,e.floor-1)),a),l=[];for(let[h,p]of n.entries()){let y=u(p),T=i.previous_digests?.[h];if(w(d,y)&&!w(e.intervals,
-y)){if(!T||!await this.ledger.fitsBetween(e,p,T)){this.ledger.damaged(e,y);break}await this.ledger.put(e,p),await this.outbox.
+unrevised,f(1,e.floor-1)),a),l=[];for(let[h,p]of n.entries()){let y=u(p),x=i.previous_digests?.[h];if(w(d,y)&&!w(e.intervals,
+y)){if(!x||!await this.ledger.fitsBetween(e,p,x)){this.ledger.damaged(e,y);break}await this.ledger.put(e,p),await this.outbox.
 echo(e,p),l=O(l,R(y)),y===e.complete&&(e.digest=p.digest??"")}d=_(d,R(y))}for(let h of l)this.ledger.emit({kind:"loaded",
 timeline:e.id,from:h.first,to:h.last});if(q(e))return;m(r?.last_seq_id)===e.complete&&(e.digest||=r?.digest??""),d=e.views.
 replied.reduce(_,d);let c=ie(e,t);d.length>0&&this.index.storeSelection(e,{...c,gaps:d.reduce(O,c.gaps)}),await this.index.
 takeSummaries(e,n.map(u),i.summaries??[],m(r?.last_seq_id))}async takeReacted({timeline:e,last_seq_id:t,summaries:i=[],incomplete:r}){
 let n=this.ledger.known(e);if(!n)return;let o=m(t),{asking:a,reacted:d,toldTo:l}=n.views,c=q(n)||o<Math.max(d,l);n.views.
 toldTo=Math.max(l,o),r&&(ut(n),n.untold=O(n.untold,f(n.complete+1,o)));let h=this.outbox.operations.filter(p=>p.timeline===
-n.id&&!p.reason);for(let p of i){let y=u(p);y>n.complete?n.untold=O(n.untold,R(y)):c||h.some(T=>H(T)?.target===y)?ut(n,R(
+n.id&&!p.reason);for(let p of i){let y=u(p);y>n.complete?n.untold=O(n.untold,R(y)):c||h.some(x=>H(x)?.target===y)?ut(n,R(
 y)):(a.summaries=_(a.summaries,R(y)),await this.index.takeReactions(n,p,o))}}#s(e){let{wished:t}=e.views,i=[...t.tags].slice(
 0,ha),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<ha;a++)r.push(a);r.length<ha&&(e.views.countAt=
 this.ledger.now+Zh),e.views.asking=ye(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
@@ -1364,9 +1364,9 @@ ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(O,l.summa
 this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(j(e),Te(t.tag)+1),n=this.#t(e,t),o=Math.min(
 i||t.last||n,n),a=await this.#i(e,t,f(r,o)),d=i?await this.#s(e,t,f(Math.max(r,o+1),e.complete)):rm,l=[...a.pages,...d.pages],
 c=t.optimistic?this.outbox.operations:[],h=[...a.messages,...d.messages].map(A=>us(A,c)),p=Math.min(i,e.announced)>e.complete&&
-!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&_d(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),T=h.filter(
+!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&_d(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),x=h.filter(
 A=>this.blocks.has(A.sender)).map(u),F={timeline:e.saved,messages:h,pending:y.map(A=>({...A})),loading:l.length>0||p,older:a.
-more,...i>0&&{newer:d.more},...T.length>0&&{blocked:T}};e.views.void=[...a.reactions,...d.reactions].reduce(O,e.views.void);
+more,...i>0&&{newer:d.more},...x.length>0&&{blocked:x}};e.views.void=[...a.reactions,...d.reactions].reduce(O,e.views.void);
 let U=nm(e,d.void.reduce(O,a.void));U>0&&l.length===0&&this.#n(e)&&l.push({...t,...f(Math.max(r,U-ql),U)});let de=!!e.withheld.
 until&&this.ledger.isFeed(e.id);return[F,...l.filter(A=>!de&&!om(e,A))]}async#e(e,t,i){if(!(!t.last&&!t.around&&!t.tag)||
 i.messages.length>0||!(i.loading||e.left)||this.ledger.isFeed(e.id))return!1;for(let{last:n}of e.intervals.slice(-im).reverse()){
@@ -1390,8 +1390,8 @@ left&&(Kt(e,c)??y);F.length+h.count===0&&!U||(t.summaries[c]={reactions:F,replie
 U&&(t.summaries[c].following=!0))}return d}};function nm(s,e){let t=s.unsummed?.reduce(_,e)??e;return s.views.void=t.reduce(
 O,s.views.void),t.reduce(_,e).at(-1)?.last??0}function om(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
 e.forward;return s.views.pages.some(i=>Vt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&Vo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new an(s),t=new $r(s),i=new Pr(s,t),r=new mn(s),n=new pn(s,t,r),o=new xn(s,t,r,n),a=new vn(s,r),d=new Br(
-s,t,i,r),l=new en(s,e),c=new Zr(s,r,l),h=new An(s,t),p=new Ln(s,l,h),y=new En(s,t,r,n,a,h),T=new Cn(s,e,t),F=new In(s,e,
-t,r,a,h,T,p,y),U=new Dn(s,t,r,T,F),de=new rn(s,t),A=new sn(s,t),ee=new on(s,t,de),le=new nn(s,t,h,y,F,U,A),qe=new Tn(s,t,
+s,t,i,r),l=new en(s,e),c=new Zr(s,r,l),h=new An(s,t),p=new Ln(s,l,h),y=new En(s,t,r,n,a,h),x=new Cn(s,e,t),F=new In(s,e,
+t,r,a,h,x,p,y),U=new Dn(s,t,r,x,F),de=new rn(s,t),A=new sn(s,t),ee=new on(s,t,de),le=new nn(s,t,h,y,F,U,A),qe=new Tn(s,t,
 a,h,y,F),je=new ln(s,t,F),Fe=new un(s,t,je),ze=new hn(s,e,t),st=new Jr(s,e,t,r),fe=new Qr(s,t,r,a,y,F,je),Ke=new Xr(s,t,
 i,r,y,fe),ti=new _n(s,t,r,Ke),Q=new qn(s,e,t,r,F),vt=new jn(s,e,t,i,r),ii=new Pn(s,t);return{ledger:s,link:t,outbox:r,audiences:n,
 sender:o,expiry:c,holes:h,resets:y,stream:F,subscriptions:ee,pulls:le,repair:qe,marks:je,reports:Fe,tagMarks:ze,cursors:fe,
@@ -1420,11 +1420,11 @@ i,r]=[s.timelines.get(t.timeline),kn(e,t)];return r?pl(r):i&&t.kind==="edit"?s.s
 n.state!=="sent"&&!n.adrift),i=n=>!n.refused&&!n.unackable&&!!n.left&&s.marks.clearsByUpdate(n),r=[...s.ledger.timelines.
 values()].some(i);return{listLoaded:!!(s.ledger.account.listed||s.ledger.account.token),caughtUp:s.link.up&&s.link.hasWholeInbox()&&
 s.dialogs.isCurrent()&&!e.some(dm),sent:!t&&!r&&!s.blocks.hasUnsent()&&!e.some(lm)}}function dm(s){return s.priority>k.Background&&
-!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==x.NoDoubt||!!s.joinedMillis||s.announced>s.complete&&!s.fromNow}function lm(s){
+!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==T.NoDoubt||!!s.joinedMillis||s.announced>s.complete&&!s.fromNow}function lm(s){
 let e=s.unsent??s.unsentTags??s.unsentFollows;return $e(s)||!!s.hiding&&!s.unackable||!!e&&!s.unsettable}var cm=32;function Kl(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||W(i.id,r.id));s.allowances.
 allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announced>i.complete&&s.allowances.awaitsList(
-i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(y,T)=>{!T||i.refused||i.left&&y!=="clear"||(a=
-!0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===x.NoDoubt;d("verify",!l);let c=$d(s.ledger,
+i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(y,x)=>{!x||i.refused||i.left&&y!=="clear"||(a=
+!0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===T.NoDoubt;d("verify",!l);let c=$d(s.ledger,
 i);d(s.subscriptions.opens(i)?"open":"subscribe",l&&!c&&!o&&s.subscriptions.lacks(i)),d("unsubscribe",(i.priority===k.Background||
 Hi(i))&&i.subscribed&&!r);let h=l&&(c||i.stale&&!$e(i)||!!i.joinedMillis);a||=h,d("count",h&&(!i.joinedMillis||s.link.hasWholeInbox())),
 d("pull",!n&&!q(i)&&(i.announced>i.complete||Et(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
@@ -1664,7 +1664,7 @@ observations.delete(e.id)}}#n(e){this.term.over.aborted||this.host.say(e)}#r(e){
 ening",from:this.term.id,to:e,live:!0,offline:t?.offline})}#o(e){this.term.over.aborted||(this.#t=[...this.#e.keys()].filter(
 t=>t!==this.host.id),this.#n({is:"failed",from:this.term.id,error:e}))}#a(e,t,i){let r=this.#i,n=this.#l(e),o=this.term.
 id,a=p=>this.#n({is:"result",from:o,to:e,id:t,result:p}),d=p=>this.#n({is:"result",from:o,to:e,id:t,error:ot(p)});if("qu\
-ery"in i){let p=T=>this.#d(T,a),y=i.query.of==="status"?p:a;return void n.observations.set(t,r.observe(i.query,y,d))}let{
+ery"in i){let p=x=>this.#d(x,a),y=i.query.of==="status"?p:a;return void n.observations.set(t,r.observe(i.query,y,d))}let{
 command:l,args:c}=i;l==="setOnline"&&this.#n({is:"online",from:o,online:!!c[0]});let h=l==="watch"||l==="follow"||l==="f\
 ollowAgain";r.run(l,...h?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(ot(ke())))}#d(e,t){let i=async()=>{e.phase===
 "stopped"&&await this.#i.options.store.scan("","").catch(()=>{})};this.#s=this.#s.then(i).then(()=>t(e))}#l(e){let t=this.#e.
@@ -1857,10 +1857,10 @@ n=null)}s.selectedIndex=t}}},Ns=1,Mc=11,Oc=3,Sc=8;function Ut(){}function Nm(s){
 "HTML"){var n=i;i=ae.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=ae.createElement("html"),
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=jm(i);else i.nodeType===Mc&&(i=i.firstElementChild);var d=r.
 getNodeKey||Nm,l=r.onBeforeNodeAdded||Ut,c=r.onNodeAdded||Ut,h=r.onBeforeElUpdated||Ut,p=r.onElUpdated||Ut,y=r.onBeforeNodeDiscarded||
-Ut,T=r.onNodeDiscarded||Ut,F=r.onBeforeElChildrenUpdated||Ut,U=r.skipFromChildren||Ut,de=r.addChild||function(S,P){return S.
+Ut,x=r.onNodeDiscarded||Ut,F=r.onBeforeElChildrenUpdated||Ut,U=r.skipFromChildren||Ut,de=r.addChild||function(S,P){return S.
 appendChild(P)},A=r.childrenOnly===!0,ee=Object.create(null),le=[];function qe(S){le.push(S)}function je(S,P){if(S.nodeType===
-Ns)for(var K=S.firstChild;K;){var E=void 0;P&&(E=d(K))?qe(E):(T(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
-y(S)!==!1&&(P&&P.removeChild(S),T(S),je(S,K))}function ze(S){if(S.nodeType===Ns||S.nodeType===Mc)for(var P=S.firstChild;P;){
+Ns)for(var K=S.firstChild;K;){var E=void 0;P&&(E=d(K))?qe(E):(x(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
+y(S)!==!1&&(P&&P.removeChild(S),x(S),je(S,K))}function ze(S){if(S.nodeType===Ns||S.nodeType===Mc)for(var P=S.firstChild;P;){
 var K=d(P);K&&(ee[K]=P),ze(P),P=P.nextSibling}}ze(t);function st(S){c(S);for(var P=S.firstChild;P;){var K=P.nextSibling,
 E=d(P);if(E){var N=ee[E];N&&ro(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
 var E=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=E}}function Ke(S,P,K){var E=d(P);if(E&&delete ee[E],!K){var N=h(S,P);if(N===
@@ -1871,8 +1871,8 @@ E.nodeType&&(Vs===Ns?(si?si!==rt&&((wt=ee[si])?ri===wt?kt=!1:(S.insertBefore(wt,
 !1):rt&&(kt=!1),kt=kt!==!1&&ro(N,E),kt&&Ke(N,E)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
 kt){E=$s,N=ri;continue e}rt?qe(rt):Fe(N,S,!0),N=ri}if(si&&(wt=ee[si])&&ro(wt,E))K||de(S,wt),Ke(wt,E);else{var Ao=l(E);Ao!==
 !1&&(Ao&&(E=Ao),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ri}fe(S,N,rt);var Za=_c[S.nodeName];
-Za&&Za(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?ro(t,i)||(T(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
-Q=i;else if(vt===Oc||vt===Sc){if(ii===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)T(t);else{
+Za&&Za(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?ro(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
+Q=i;else if(vt===Oc||vt===Sc){if(ii===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)x(t);else{
 if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,A),le)for(var Do=0,yu=le.length;Do<yu;Do++){var Co=ee[le[Do]];Co&&Fe(Co,
 Co.parentNode,!1)}}return!A&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
 Q,t)),Q}}var Wm=Bm(Dm),Pc=Wm;function b(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
@@ -1973,8 +1973,8 @@ miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:
 let{form:e,run:t}=yt("picker",async()=>{});re(g(e,".emojis"),Lc.map(i=>b("button",{type:"button","data-emoji":i},i))),Le(
 e,({emoji:i})=>i&&t(()=>s(i))),g(e,"button").focus()}var jc=s=>s.split(/[\s,]+/).filter(Boolean);async function Fc(s,e){
 let{backend:t,conversations:i,blocks:r}=s,{form:n,run:o}=yt("create",async c=>{let h={title:c("title"),members:jc(c("mem\
-bers")),open:!!c("open"),hide_history:!!c("hide")},p=i.find(T=>T.timeline.attributes?.["tidemark.import.source"]&&!T.isGroup&&
-T.writable&&T.title===h.members.join(" ")),y=!h.title&&!h.open&&!h.hide_history;e(y&&p?p.id:await t.create(h))});Le(n,({
+bers")),open:!!c("open"),hide_history:!!c("hide")},p=i.find(x=>x.timeline.attributes?.["tidemark.import.source"]&&!x.isGroup&&
+x.writable&&x.title===h.members.join(" ")),y=!h.title&&!h.open&&!h.hide_history;e(y&&p?p.id:await t.create(h))});Le(n,({
 join:c})=>c&&o(()=>t.join(c).then(e))),Le(n,({block:c})=>c&&o(()=>s.toggleBlock(c))),g(n,".blocks").hidden=r.length===0,
 re(g(n,".blocks ul"),r.map(c=>b("li",{},b("span",{},$(c)),Nc(s,c))));let a=new Set(i.filter(c=>!c.timeline.left).map(c=>c.
 id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id:c,title:h})=>b("li",{},b("span",{},h),b(
@@ -1987,13 +1987,14 @@ derator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"pla
 Remove "+i};return b("li",{class:gt({online:o}),"data-key":i},b("span",{},i,a&&b("small",{}," "+a)),!n&&Nc(s,t),e&&!n&&b(
 "button",d,"Remove"))}function Nc({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${$(e)}`;return b("button",
 {type:"button",class:"plain","data-block":e,"aria-label":i},t)}var po=class{#e;#t=new Map;constructor(e){this.#e=`chat.draft ${e} `}top(e){return this.#i(e)[0]??{text:""}}push(e,t){this.#s(
-e,[t,...this.#i(e)])}replace(e,t){this.#s(e,[t,...this.#i(e).slice(1)])}get sending(){return this.#r("sending")}keep(e){
-this.#o("sending",[...this.sending,e])}drop({submission:e}){this.#o("sending",this.sending.filter(t=>t.submission.id!==e.
-id))}get isEmpty(){return this.#n("").length===0}clear(e){for(let t of this.#n(e?e+" ":""))this.#o(t,[])}#i(e){return this.#r(
-e.join(" "))}#s(e,t){this.#o(e.join(" "),t.filter(i=>i.text||i.about))}#n(e){return[...Object.keys(localStorage).filter(
-i=>i.startsWith(this.#e)).map(i=>i.slice(this.#e.length)),...this.#t.keys()].filter(i=>i.startsWith(e))}#r(e){return JSON.
-parse(this.#t.get(e)??localStorage.getItem(this.#e+e)??"[]")}#o(e,t){if(this.#t.delete(e),t.length===0)return localStorage.
-removeItem(this.#e+e);try{localStorage.setItem(this.#e+e,JSON.stringify(t))}catch{this.#t.set(e,JSON.stringify(t))}}};var go="chat.devices",Bc=["laptop","phone","tablet"],Wc=()=>{},Ve=()=>JSON.parse(localStorage.getItem(go)??"[]");function Hc(s){
+e,[t,...this.#i(e)])}replace(e,t){this.#s(e,[t,...this.#i(e).slice(1)])}get sending(){return this.#n("sending ").flatMap(
+e=>this.#r(e)).sort((e,t)=>e.at-t.at)}keep(e){this.#o(`sending ${e.submission.id}`,[e])}keeps({submission:e}){return this.#r(
+`sending ${e.id}`).length>0}drop({submission:e}){this.#o(`sending ${e.id}`,[])}get isEmpty(){return this.#n("").length===
+0}clear(e){for(let t of this.#n(e?e+" ":""))this.#o(t,[])}#i(e){return this.#r(e.join(" "))}#s(e,t){this.#o(e.join(" "),
+t.filter(i=>i.text||i.about))}#n(e){return[...Object.keys(localStorage).filter(i=>i.startsWith(this.#e)).map(i=>i.slice(
+this.#e.length)),...this.#t.keys()].filter(i=>i.startsWith(e))}#r(e){return JSON.parse(this.#t.get(e)??localStorage.getItem(
+this.#e+e)??"[]")}#o(e,t){if(this.#t.delete(e),t.length===0)return localStorage.removeItem(this.#e+e);try{localStorage.setItem(
+this.#e+e,JSON.stringify(t))}catch{this.#t.set(e,JSON.stringify(t))}}};var go="chat.devices",Bc=["laptop","phone","tablet"],Wc=()=>{},Ve=()=>JSON.parse(localStorage.getItem(go)??"[]");function Hc(s){
 Wc=s,addEventListener("storage",e=>(e.key??go)===go&&s()),s()}function Ba(s){localStorage.setItem(go,JSON.stringify(s)),
 Wc()}var Gc=()=>`${Bc[Ve().length%Bc.length]}-${crypto.randomUUID().slice(0,8)}`;function Ji(s){let e=Ve(),t=e.findIndex(
 i=>i.device===s.device);Ba(t<0?[...e,s]:e.with(t,s))}var $c=s=>Ba(Ve().filter(e=>e.device!==s)),Vc=(s,e)=>Ba(Ve().map(t=>t.
@@ -2074,83 +2075,85 @@ this.#e.length&&(this.#t=0),e.hidden=this.#e.length===0,re(e,this.#e.map((i,r)=>
 toLowerCase();if(!e||t===void 0||this.#i||document.activeElement!==this.input)return[];let i=new Set(e.isGroup&&e.mayMentionAll?
 [...e.others,"all"]:e.others),r=n=>+(n.length===t.length);return[...i].filter(n=>n.toLowerCase().startsWith(t)).sort((n,o)=>r(
 o)-r(n))}#r(e){let t=this.#s;if(!e||t===void 0)return;let i=this.input.selectionStart;this.input.setRangeText(e+" ",i-t.
-length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var ef=16,su=4e3,To=class{constructor(e,t,i,r){this.account=t;this.lines=i;this.onSend=r;this.#e=g(e,".composer"),this.#t=
-g(this.#e,"textarea"),this.#i=g(e,".context"),this.#s=g(e,".refusal"),this.#n=new xo(g(this.#e,".offers"),this.#t,t),g(this.#i,
-"button").onclick=()=>this.#h(),this.#e.onsubmit=n=>{n.preventDefault(),this.#u()},this.#t.oninput=()=>{this.#l({...this.#o,
-text:this.#t.value,copied:!1,refusal:""}),t.device.setTyping(t.openId,!!this.#t.value).catch(()=>{})},this.#t.onkeydown=
-n=>{if(this.#n.take(n))return n.preventDefault();n.key==="Escape"&&this.#h(),!(n.key!=="Enter"||n.shiftKey||n.isComposing)&&
-(n.preventDefault(),this.#e.requestSubmit())};for(let n of t.drafts.sending)this.#f(n)}account;lines;onSend;#e;#t;#i;#s;#n;get#r(){
+length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var ef=16,su=4e3,tf=2e3,To=class{constructor(e,t,i,r){this.account=t;this.lines=i;this.onSend=r;this.#e=g(e,".composer"),
+this.#t=g(this.#e,"textarea"),this.#i=g(e,".context"),this.#s=g(e,".refusal"),this.#n=new xo(g(this.#e,".offers"),this.#t,
+t),g(this.#i,"button").onclick=()=>this.#h(),this.#e.onsubmit=o=>{o.preventDefault(),this.#u()},this.#t.oninput=()=>{this.#l(
+{...this.#o,text:this.#t.value,copied:!1,refusal:""}),t.device.setTyping(t.openId,!!this.#t.value).catch(()=>{})},this.#t.
+onkeydown=o=>{if(this.#n.take(o))return o.preventDefault();o.key==="Escape"&&this.#h(),!(o.key!=="Enter"||o.shiftKey||o.
+isComposing)&&(o.preventDefault(),this.#e.requestSubmit())};let n=o=>o.filter(a=>t.drafts.keeps(a)).forEach(a=>this.#f(a));
+n(t.drafts.sending),addEventListener("storage",()=>setTimeout(n,tf,t.drafts.sending))}account;lines;onSend;#e;#t;#i;#s;#n;get#r(){
 return[this.account.openId,this.account.current?.replies?.root??0]}get#o(){return this.account.drafts.top(this.#r)}get#a(){
 let{about:e}=this.#o;return this.lines().find(t=>t.id===e?.id)}reply({id:e,seq:t,sender:i}){let r={id:e,seq:t,sender:i,edit:!1};
 this.#o.about?.edit?this.#c({text:"",about:r}):this.#l({...this.#o,about:r})}edit({id:e,seq:t,sender:i,text:r,tags:n,pending:o,
 target:a}){if(this.#o.about?.edit&&this.#o.about.id===e)return;let d=Ka(r,this.account.current),l={text:r,copied:!0,tags:n.
 filter(h=>!d.includes(h))};if(!a)return this.#c({...l,about:{id:e,seq:t,sender:i,edit:!0}});let c=Ft(o).cause==="gone"?void 0:
-{id:e,seq:a,sender:i,edit:!0};this.#c({...l,about:c,copied:!1,supersedes:e})}focus(){this.#t.focus()}render(){let e=this.
-account.current;this.#d();let{text:t,about:i,refusal:r=""}=this.#o;this.#t.value!==t&&(this.#t.value=t),this.#e.hidden=!e?.
-writable&&!t,this.#t.placeholder=e?.replies?"Reply in the thread":"Write a message",this.#n.render(),G(this.#s,r),this.#i.
-hidden=!i;let n=i?.edit?"Editing":`Replying to ${i?.sender}`;G(g(this.#i,"p"),i?this.#a?`${n}: ${Qi(this.#a)}`:n:"")}#d(){
-let{about:e,text:t,copied:i}=this.#o;e&&(this.#a?.recalled||e.seq>0&&this.account.current?.lacksText(e.seq))&&(this.account.
-drafts.replace(this.#r,{text:i?"":t}),this.#d())}#l(e){this.account.drafts.replace(this.#r,e),this.render(),this.focus()}#c(e){
-this.account.drafts.push(this.#r,e),this.render()}#h(){let{about:e,text:t,supersedes:i}=this.#o;this.#l({text:e?.edit||i?
-"":t})}#u(){let{device:e,drafts:t,current:i}=this.account,[r,n]=[this.#r,this.#o],{about:o}=n,a=n.text.trim();if(!a||!i)
-return;let d=n.tags??(i.replies?[ce(i.replies.root)]:[]),l=[...new Set([...d,...Ka(a,i)])],c=tf(i,a,l,o?.edit?this.#a:void 0);
-if(c)return this.#l({...n,refusal:c});let h=this.#a?.seq||o?.seq,p=o?.edit?{kind:"edit",...h?{target:h}:{targetId:o.id}}:
-{kind:"append",type:"text",attributes:o&&Jc(o)},y={place:r,draft:n,submission:e.prepare({...p,timeline:i.id,payload:a,tags:l})};
-t.keep(y),this.#l({text:""}),o?.edit||this.onSend(),this.#f(y)}async#f(e){let{device:t,drafts:i,questions:r,changed:n}=this.
+{id:e,seq:a,sender:i,edit:!0};this.#c({...l,about:c,copied:!1,supersedes:e})}focus(){this.#t.focus()}render(){let{current:e,
+drafts:t,outbox:i}=this.account;for(let d of t.sending)i.some(l=>l.id===d.submission.id)&&t.drop(d);this.#d();let{text:r,
+about:n,refusal:o=""}=this.#o;this.#t.value!==r&&(this.#t.value=r),this.#e.hidden=!e?.writable&&!r,this.#t.placeholder=e?.
+replies?"Reply in the thread":"Write a message",this.#n.render(),G(this.#s,o),this.#i.hidden=!n;let a=n?.edit?"Editing":
+`Replying to ${n?.sender}`;G(g(this.#i,"p"),n?this.#a?`${a}: ${Qi(this.#a)}`:a:"")}#d(){let{about:e,text:t,copied:i}=this.#o;
+e&&(this.#a?.recalled||e.seq>0&&this.account.current?.lacksText(e.seq))&&(this.account.drafts.replace(this.#r,{text:i?"":
+t}),this.#d())}#l(e){this.account.drafts.replace(this.#r,e),this.render(),this.focus()}#c(e){this.account.drafts.push(this.#r,
+e),this.render()}#h(){let{about:e,text:t,supersedes:i}=this.#o;this.#l({text:e?.edit||i?"":t})}#u(){let{device:e,drafts:t,
+current:i}=this.account,[r,n]=[this.#r,this.#o],{about:o}=n,a=n.text.trim();if(!a||!i)return;let d=n.tags??(i.replies?[ce(
+i.replies.root)]:[]),l=[...new Set([...d,...Ka(a,i)])],c=sf(i,a,l,o?.edit?this.#a:void 0);if(c)return this.#l({...n,refusal:c});
+let h=this.#a?.seq||o?.seq,p=o?.edit?{kind:"edit",...h?{target:h}:{targetId:o.id}}:{kind:"append",type:"text",attributes:o&&
+Jc(o)},y=e.prepare({...p,timeline:i.id,payload:a,tags:l}),x={place:r,draft:n,submission:y,at:performance.timeOrigin+performance.
+now()};t.keep(x),this.#l({text:""}),o?.edit||this.onSend(),this.#f(x)}async#f(e){let{device:t,drafts:i,questions:r,changed:n}=this.
 account,{place:o,draft:a,submission:d}=e;try{let l=await t.submit(d);d.kind==="append"&&a.text.trim().startsWith("/bot ")&&
-r.add(l),a.supersedes&&t.discard(d.timeline,a.supersedes)}catch(l){if(l.reason==="CLOSED")return;let{cause:c,text:h}=Ft(
-l),p={text:a.text,refusal:"That message cannot be edited. You can send this as a new one."};i.push(o,d.kind==="edit"&&c!==
-"storage"?p:{...a,refusal:h}),n()}i.drop(e)}};function tf(s,e,t,i){let r=[...e].length-su;return s.writable?r>0?`A messa\
-ge can have ${su} characters. Shorten this one by ${r}.`:t.length>ef?"That is too many mentions for one message.":t.includes(
-_t)&&!i?.tags.includes(_t)&&!s.mayMentionAll?"Only moderators can mention @all here.":"":"You cannot write in this conve\
-rsation."}var sf=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function Ja(s){return s.split(sf).flatMap((e,t)=>{if(t%2===0)return[e];let i=rf(
+r.add(l),a.supersedes&&t.discard(d.timeline,a.supersedes)}catch(l){if(l.reason==="CLOSED"||!i.keeps(e))return;let{cause:c,
+text:h}=Ft(l),p={text:a.text,refusal:"That message cannot be edited. You can send this as a new one."};i.push(o,d.kind===
+"edit"&&c!=="storage"?p:{...a,refusal:h}),n()}i.drop(e)}};function sf(s,e,t,i){let r=[...e].length-su;return s.writable?
+r>0?`A message can have ${su} characters. Shorten this one by ${r}.`:t.length>ef?"That is too many mentions for one mess\
+age.":t.includes(_t)&&!i?.tags.includes(_t)&&!s.mayMentionAll?"Only moderators can mention @all here.":"":"You cannot wr\
+ite in this conversation."}var rf=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function Ja(s){return s.split(rf).flatMap((e,t)=>{if(t%2===0)return[e];let i=nf(
 e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[b("a",{href:r.href,target:"_blank",rel:"noo\
-pener noreferrer"},i),e.slice(i.length)]})}function rf(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
+pener noreferrer"},i),e.slice(i.length)]})}function nf(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}function nu(s){let{user:e}=s.account,t=bt(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
 ...bt(n,e)].find(d=>d.seq===r);return[...a?[a]:[],...bt(o,e),...ru(s)]}let i=r=>r.seq||Number.MAX_SAFE_INTEGER;return[...t,
-...nf(s,t),...ru(s)].sort((r,n)=>i(r)-i(n))}function Gs(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
-sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function nf({window:s,withReplies:e,account:t},i){let r=bt(s&&e,t.user).
+...of(s,t),...ru(s)].sort((r,n)=>i(r)-i(n))}function Gs(s,e){if(!(s.replies||!s.reachesUnread))return e.find(({seq:t,notice:i,
+sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function of({window:s,withReplies:e,account:t},i){let r=bt(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.id)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>(!l.seq||d(l))&&!n.has(l.id))}function ru({
 id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&H(t);return i?{...Ia(t,e.user),text:`${i.removed?
 "Take back":"React"} ${i.key}`}:[]})}var ou={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function au(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.
 window?.tagged?.count??0,e.filter(c=>c.root).length),o=[...e,...bt(r?s.window:s.withReplies,s.account.user),...s.quotes.
-lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],T=Fa(c.time),F=!p||Fa(p.time)!==T,U=F&&b("li",{class:"day"},
-T);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||vo(p)!==vo(c),{pending:A,recalled:ee}=c,
+lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],x=Fa(c.time),F=!p||Fa(p.time)!==x,U=F&&b("li",{class:"day"},
+x);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||vo(p)!==vo(c),{pending:A,recalled:ee}=c,
 le=i(c),qe=!y||!i(y)||!y.seq,je=A?.state==="queued"||A?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
 own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:A?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
 !s.isGroup})},vo(c)),{reply_to:fe,topic:Ke,forwarded_from:ti}=c.attributes,Q=fe||c.target?Qc(c,o):void 0,vt=!!c.target||
 !!fe&&!(r&&Q?.seq===r);return[U,c===a&&b("li",{class:"unread-from"},"New messages"),b("li",{class:ze,"data-key":c.id,"da\
-ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},oo(c.sender,st),Ke?Qa(`Topic: ${Ke}`):vt&&af(c,Q,c.id===t),!!ti&&Qa(
+ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},oo(c.sender,st),Ke?Qa(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ti&&Qa(
 `Forwarded from ${ti}`),...Ga(c).map(Qa),b("span",{class:"text"},...Ja(c.text).flatMap(ii=>iu(ii,c))),b("time",{},!ee&&(c.
-streamed?"still writing \xB7 ":c.edited&&"edited \xB7 "),ja(c.time)),!ee&&df(s,c,c.id===t)),!ee&&lf(s,c,c.id===t),!r&&of(
-s,c,c.id===t),A?cf(s,A):le&&qe&&!c.root&&!r&&!s.timeline.left&&uf(s,c.seq)),c.seq===r&&b("li",{class:"divider"},du(n))]});
+streamed?"still writing \xB7 ":c.edited&&"edited \xB7 "),ja(c.time)),!ee&&lf(s,c,c.id===t)),!ee&&cf(s,c,c.id===t),!r&&af(
+s,c,c.id===t),A?uf(s,A):le&&qe&&!c.root&&!r&&!s.timeline.left&&hf(s,c.seq)),c.seq===r&&b("li",{class:"divider"},du(n))]});
 return[!!r&&s.isGone(r)&&b("li",{class:"divider"},"The first message is not available"),...d]}var du=s=>s===1?"1 reply":
-`${s||"No"} replies`;function of(s,{id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThreads&&
+`${s||"No"} replies`;function af(s,{id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThreads&&
 !i?.following?0:i?.replies?.unread??0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?b("but\
 ton",a,"In a thread"):n>0&&b("button",a,du(n),o>0&&b("span",{class:"badge"},` ${o} new`))}var Qa=s=>b("span",{class:"det\
-ail"},...Ja(s));function af({target:s},e,t){let i=e&&{"data-quoted":e.seq,tabindex:!t&&-1};return b(i?"button":"span",{class:"\
-quote",...i},s?"Instead of ":b("span",{class:"unseen"},"In reply to "),e?`${e.sender}: ${Qi(e)}`:"an earlier message")}function df(s,e,t){
+ail"},...Ja(s));function df({target:s},e,t){let i=e&&{"data-quoted":e.seq,tabindex:!t&&-1};return b(i?"button":"span",{class:"\
+quote",...i},s?"Instead of ":b("span",{class:"unseen"},"In reply to "),e?`${e.sender}: ${Qi(e)}`:"an earlier message")}function lf(s,e,t){
 let i=e.sender===s.account.user,r={"data-id":e.id,tabindex:!t&&-1},n=c=>b("button",{...r,"data-do":c},c);if(!e.seq)return!e.
 pending?.reason&&b("div",{class:"actions"},n("Edit"),n("Discard"));if(!s.mayReact)return!1;let o=[...Ua].map(([c,h])=>b(
 "button",{...r,class:"emoji","data-do":"React","data-emoji":c,"aria-label":h},c)),a=b("button",{...r,class:"emoji","data\
 -do":"Pick","aria-label":"More reactions"},"+"),d=!s.replies&&!e.root,l=[n("Reply"),d&&n("Thread"),i&&n("Edit"),i?n("Rec\
-all"):s.moderates&&n("Remove")];return b("div",{class:"actions"},...s.writable?l:[],...o,a)}function lf(s,e,t){let i=e.summary?.
+all"):s.moderates&&n("Remove")];return b("div",{class:"actions"},...s.writable?l:[],...o,a)}function cf(s,e,t){let i=e.summary?.
 reactions??[];return i.length>0&&b("div",{class:"reactions"},...i.map(({key:r,count:n,own:o})=>b("button",{"data-do":"Re\
 act","data-id":e.id,"data-emoji":r,"aria-pressed":String(o),tabindex:!t&&-1,disabled:!s.mayReact&&""},b("bdi",{},r),` ${n}`)))}
-function cf(s,e){if(!e.reason)return b("p",{class:"state"},ou[e.state]);let{cause:t,text:i,retry:r}=Ft(e,s.timeline),n=(d,l=d)=>b(
+function uf(s,e){if(!e.reason)return b("p",{class:"state"},ou[e.state]);let{cause:t,text:i,retry:r}=Ft(e,s.timeline),n=(d,l=d)=>b(
 "button",{"data-do":d,"data-id":e.id},l),o=t==="participants-changed"||t==="inherited",a=s.writable&&!o&&t!=="lost"&&e.kind!==
 "recall"&&Ki(e);return b("p",{class:"state"},!o&&`${ou[e.state]}. `,i,r&&n("Retry",o?"Send":t==="conflict"?"Use this tex\
-t":"Retry"),a&&n("Edit"),n("Discard"))}function uf(s,e){let t=s.window?.readBy,i=t?s.account.live.marked.filter(a=>a!==s.
+t":"Retry"),a&&n("Edit"),n("Discard"))}function hf(s,e){let t=s.window?.readBy,i=t?s.account.live.marked.filter(a=>a!==s.
 account.user):s.others,r=s.account.live.reached(i,"read",e),n=s.account.live.reached(i,"delivered",e);if(!s.isGroup||!r.
 length||t&&!t[e])return b("p",{class:"state"},r.length?"Read":n.length?"Delivered":"Sent");if(t)return b("details",{class:"\
 receipt"},b("summary",{"data-readers":e},`Read by ${t[e]}`),s.account.live.readers.get(e)??"\u2026");let o=b("summary",{},
 `Read by ${r.length} of ${s.account.live.addressed(s.others,e).length}`);return b("details",{class:"receipt"},o,r.join("\
 , "))}function lu(s,e,t){let{device:i}=s.account,r=s.window?.timeline;if(!r||r.left||document.hidden||(e&&s.replies?.markRead(),
 s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMentions:d,nextMention:l=0}=r.mainLine??r,c=0;
-e&&(c=s.replies?hf(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let h=r.stale&&s.account.status?.phase==="online";c>o&&!h&&i.markMainRead(
-n,c)}function hf({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
+e&&(c=s.replies?mf(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let h=r.stale&&s.account.status?.phase==="online";c>o&&!h&&i.markMainRead(
+n,c)}function mf({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
 let n=s.messages.find(o=>u(o)>i&&!o.silent&&C(o.sender)!==t.principal&&L(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
 at(-1)):s.timeline.complete}var _o=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
 return this.#t||this.element.scrollTop!==this.#e}get nearTop(){let{scrollHeight:e,scrollTop:t,clientHeight:i}=this.element;
@@ -2177,21 +2180,21 @@ seq),this.#n=!0,e.openThread(L(i),t.seq);let r=t.unread?Gs(e,this.#t):this.#t.fi
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
 lu(e,t.atEnd&&this.#i,i),g(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Gs(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,g(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
-e.pager.loading;let n=this.#t.filter(o=>yo(o)&&i(o.seq)).map(yo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Yi={week:604800,day:86400,hour:3600,minute:60,second:1},mf=[0,30,5*Yi.minute,Yi.hour,Yi.day,Yi.week,4*Yi.week];function Ya(s){
+e.pager.loading;let n=this.#t.filter(o=>yo(o)&&i(o.seq)).map(yo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Yi={week:604800,day:86400,hour:3600,minute:60,second:1},ff=[0,30,5*Yi.minute,Yi.hour,Yi.day,Yi.week,4*Yi.week];function Ya(s){
 let[e,t]=Object.entries(Yi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function cu({account:s,id:e,timeline:{
-timerSeconds:t=0}}){let{form:i}=yt("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...mf,t])].
+timerSeconds:t=0}}){let{form:i}=yt("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...ff,t])].
 sort((n,o)=>n-o);re(g(i,".timers"),r.map(n=>b("label",{class:"choice"},b("input",{type:"radio",name:"seconds",value:n,checked:n===
 t&&""}),n?Ya(n):"Off"))),g(i,":checked").focus()}async function uu(s){if(await s.readMembers(),!s.permissions)throw new Error(
 "The permissions are unknown while the device is offline.");let{form:e}=yt("permissions",t=>s.account.backend.setPermissions(
 s.id,{readers_react:!!t("react"),moderators_mention_all:!!t("all")}));g(e,"[name=react]").checked=!!s.permissions.readers_react,
 g(e,"[name=all]").checked=!!s.permissions.moderators_mention_all}var hu=36e5;function mu(s){let{account:e,id:t,timeline:i,partner:r}=s,{device:n}=e,o={[i.pinned?"Unpin":"Pin to the top"]:()=>n.
-pin(t,!i.pinned),"Notify me of\u2026":async()=>ff(s),"Mute for an hour":()=>n.muteUntil(t,Date.now()+hu),"Mute for a day":()=>n.
+pin(t,!i.pinned),"Notify me of\u2026":async()=>pf(s),"Mute for an hour":()=>n.muteUntil(t,Date.now()+hu),"Mute for a day":()=>n.
 muteUntil(t,Date.now()+24*hu),"Mark as unread":()=>(e.open(""),n.setMarkedUnread(t,!0)),"Clear and hide until the next m\
 essage":()=>e.hide(t)};i.unread>0&&(o["Mark all as read"]=()=>n.markRead(t,i.complete)),(s.isGroup?s.moderates:s.writable)&&
 (o["Disappearing messages\u2026"]=async()=>cu(s)),r&&(o[`${s.blocked?"Unblock":"Block"} ${s.title}`]=()=>e.toggleBlock(r)),
 s.moderates&&(o["Permissions\u2026"]=()=>uu(s));let{form:a,run:d}=yt("options",l=>e.backend.rename(t,l("title")));g(a,"h\
 2").textContent=s.title,g(a,".rename").hidden=!s.moderates,g(a,"input").value=s.title,re(g(a,".choices"),Object.keys(o).
-map(l=>b("button",{type:"button",class:"plain","data-action":l},l))),Le(a,({action:l})=>l&&d(o[l]))}function ff({account:s,
+map(l=>b("button",{type:"button",class:"plain","data-action":l},l))),Le(a,({action:l})=>l&&d(o[l]))}function pf({account:s,
 id:e,timeline:t}){let{form:i}=yt("levels",n=>s.device.setNotificationLevel(e,n("level"))),r=t.notificationLevel??(t.muted?
 "mentions":"everything");g(i,`[value=${r}]`).checked=!0,g(i,":checked").focus()}var Oo=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;g(e,".in-thread .icon").onclick=
 ()=>i(0),g(e,".follow").onclick=()=>r.followThread(t.openId,n()),g(e,".unfollow").onclick=()=>r.leaveThread(t.openId,n()),
@@ -2208,7 +2211,7 @@ i.dataset.readers);r&&t.live.nameReaders(r,t.user).catch(()=>{})}),this.#s.onkey
 "focusin",t.changed),this.#s.addEventListener("focusout",t.changed)}root;account;#e;#t;#i;#s;#n;#r=[];open(e,t,i=0){this.
 account.open(e,t);let r=this.account.current;r?.timeline.markedUnread&&this.account.device.setMarkedUnread(e,!1),r?.openThread(
 i),this.#i.jump(t),this.#e.render()}render(e){let{account:t,root:i}=this;G(g(i,"h3"),e.title);let r=!e.writable&&!e.timeline.
-left&&!e.blocked&&"read-only";G(g(i,".presence"),[r,gf(e),pf(e)].filter(Boolean).join(" \xB7 ")),g(i,".mute").ariaPressed=
+left&&!e.blocked&&"read-only";G(g(i,".presence"),[r,bf(e),gf(e)].filter(Boolean).join(" \xB7 ")),g(i,".mute").ariaPressed=
 String(!!e.timeline.muted);let n=!!e.timeline.left;g(i,".members").hidden=!e.isGroup||n,g(i,".mute").hidden=n,g(i,".opti\
 ons").hidden=n,g(i,".gone").hidden=!n,G(g(i,".gone p"),n?"You were removed from this group, or left it on another device\
 .":""),g(i,".blocked").hidden=!e.blocked||n,this.#t.render(e),g(i,".lifetime").hidden=!e.lifetime,G(g(i,".lifetime span"),
@@ -2225,11 +2228,11 @@ if(!t)return;e.preventDefault();let i=[...this.#n.querySelectorAll(".message")],
 focus()}#f(e,t,i){let{device:r,openId:n}=this.account,o=this.#r.find(a=>a.id===t);switch(this.#e.focus(),e){case"Reply":
 return o.root&&!this.account.current?.replies&&this.#l(o.root),this.#e.reply(o);case"Thread":return this.#l(o.root||o.seq);case"\
 Edit":return this.#e.edit(o);case"Recall":case"Remove":return r.recall(n,o.seq);case"React":return Na(this.account,o,i);case"\
-Pick":return qc(a=>Na(this.account,o,a));case"Retry":return r.retry(n,t);case"Discard":return r.discard(n,t)}}};function pf({
+Pick":return qc(a=>Na(this.account,o,a));case"Retry":return r.retry(n,t);case"Discard":return r.discard(n,t)}}};function gf({
 timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"short",hour:"\
-numeric",minute:"2-digit"})}function gf({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&t.length===0)
+numeric",minute:"2-digit"})}function bf({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&t.length===0)
 return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live.online.get(d)).length,a=t.length===1?"1 member":`${t.
-length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var bf={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Po=class{constructor(e,t,i){
+length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var yf={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Po=class{constructor(e,t,i){
 this.seat=e;this.showBadge=i;this.#t=new po(e.device);let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=
 this.#r("h2").textContent=r;let n=this.#r(".network");n.onchange=()=>Vc(e.device,!n.checked),this.#r(".sign-out").onclick=
 ()=>this.#c(),this.#o(t).catch(o=>G(this.#r(".trouble"),Bs(o)))}seat;showBadge;element=Nt("device");#e;#t;#i;#s=!1;#n=0;followSwitch(){
@@ -2254,7 +2257,7 @@ return;let[i,r]=[this.#r(".announcer"),$(e.new.sender)],n={"data-in":e.timeline,
 b("span",n,`${r}: ${Tt(e.new)} `)),i.childElementCount>10&&i.firstElementChild.remove()}#l(){if(!this.#e||!this.element.
 isConnected)return;let{account:e,sidebar:t,thread:i}=this.#e,{status:r,outbox:n,current:o}=e,a=r?.phase??"connecting";this.
 element.dataset.phase=a;let d=a!=="online"&&n.length?` \xB7 ${n.length} to send`:"",l=a==="online"&&!r?.clusterAvailable,
-c=a==="online"&&!r?.caughtUp?"Updating\u2026":bf[a]+d;if(G(this.#r(".phase"),l?"Waiting for the cluster":c),(a==="failed"||
+c=a==="online"&&!r?.caughtUp?"Updating\u2026":yf[a]+d;if(G(this.#r(".phase"),l?"Waiting for the cluster":c),(a==="failed"||
 a==="stopped")&&r?.error&&G(this.#r(".trouble"),Bs(r.error)),a!=="failed"){for(let p of[".new",".members"])this.#r(p).disabled=
 this.#s;this.element.classList.toggle("open",!!o),sessionStorage.setItem(this.seat.device,e.openId);for(let p of this.#r(
 ".announcer").querySelectorAll("span"))(p.dataset.in!==o?.id||o?.lacksText(Number(p.dataset.at)))&&p.remove();e.watch(),
@@ -2263,7 +2266,7 @@ t.render(),o&&i.render(o)}}async#c(){let e=this.#e?.account;if((e?.outbox.length
 on&&await this.#i.turnOff().catch(console.warn),await e?.device.setOnline(!1).catch(()=>{});try{n&&await new Us(n.session).
 signOut(r)}catch{if(!confirm("The server cannot be reached, so the session cannot be ended. Wipe this device anyway?"))return e?.
 device.setOnline(!this.#s)}await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${n?.principal??i}#${r}`),
-$c(r)}};var fu=await kc(),yf=()=>new URLSearchParams(location.search).has("sse")?Ca(fu.map(s=>s.replace(/^ws/,"http"))):Sa(fu),Ie=new Map,
+$c(r)}};var fu=await kc(),vf=()=>new URLSearchParams(location.search).has("sse")?Ca(fu.map(s=>s.replace(/^ws/,"http"))):Sa(fu),Ie=new Map,
 we=g(document,"#sign-in"),Xa=g(document,"#add"),pu=document.title;function gu(){let e=[...new Map([...Ie.values()].reverse().
 map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${pu}`:pu;document.title!==t&&(document.title=
 t)}function Ro(s){we.hidden=!s&&Ie.size>0,Xa.hidden=!we.hidden,g(we,"#three").hidden=Ie.size>0,g(we,"#cancel").hidden=Ie.
@@ -2271,7 +2274,7 @@ size===0,we.hidden||g(we,"input").focus()}async function bu(...s){for(let e of s
 e,t)})}we.reset(),Ro(!1)}Xa.onclick=()=>Ro(!0);g(we,"#cancel").onclick=()=>{Ro(!1),Xa.focus()};g(we,"#three").onclick=()=>Ws(
 we,()=>bu("histo","ronin","sydney"));no(we,async s=>{await bu(s("user")),g(we.previousElementSibling,".network").focus()});
 Hc(()=>{let s=Ve();for(let[e,t]of Ie)s.some(i=>i.device===e)||(t.close(),Ie.delete(e));for(let e of s){if(!Ie.has(e.device)){
-let t=new Po(e,yf(),gu);Ie.set(e.device,t),we.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Ro(!1)});Kc((s,e)=>Ie.
+let t=new Po(e,vf(),gu);Ie.set(e.device,t),we.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Ro(!1)});Kc((s,e)=>Ie.
 get(s)?.show(e));document.addEventListener("visibilitychange",()=>Ie.forEach(s=>s.changed()));addEventListener("storage",
 ()=>Ie.forEach(s=>s.changed()));addEventListener("unhandledrejection",s=>{s.reason instanceof M&&s.reason.reason==="CLOS\
 ED"&&s.preventDefault()});

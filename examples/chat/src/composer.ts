@@ -10,6 +10,8 @@ import { mentionsIn } from "./mentions.js";
 
 const maxTags = 16;
 const maxCharacters = 4000;
+/** After this time, a tab takes over what another one has left unstored. That one may have been closed. */
+const takeOverMillis = 2000;
 
 /** Composer is where the user writes. */
 export class Composer {
@@ -42,7 +44,9 @@ export class Composer {
       event.preventDefault();
       this.#form.requestSubmit();
     };
-    for (const sending of account.drafts.sending) void this.#submit(sending); // a reload has interrupted these
+    const resume = (all: Sending[]) => all.filter((s) => account.drafts.keeps(s)).forEach((s) => this.#submit(s));
+    resume(account.drafts.sending); // a reload has interrupted these
+    addEventListener("storage", () => setTimeout(resume, takeOverMillis, account.drafts.sending));
   }
 
   get #place(): Place {
@@ -80,7 +84,9 @@ export class Composer {
   }
 
   render(): void {
-    const c = this.account.current;
+    const { current: c, drafts, outbox } = this.account;
+    // The user can now discard these, and no tab may submit them after that.
+    for (const s of drafts.sending) if (outbox.some((op) => op.id === s.submission.id)) drafts.drop(s);
     this.#releaseSubject();
     const { text, about, refusal = "" } = this.#draft;
     if (this.#input.value !== text) this.#input.value = text;
@@ -132,7 +138,8 @@ export class Composer {
     const act: Omit<Submission, "timeline"> = about?.edit
       ? { kind: "edit", ...(target ? { target } : { targetId: about.id }) }
       : { kind: "append", type: "text", attributes: about && replyTo(about) };
-    const sending = { place, draft, submission: device.prepare({ ...act, timeline: c.id, payload, tags }) };
+    const submission = device.prepare({ ...act, timeline: c.id, payload, tags });
+    const sending = { place, draft, submission, at: performance.timeOrigin + performance.now() };
     drafts.keep(sending);
     this.#set({ text: "" });
     if (!about?.edit) this.onSend();
@@ -148,7 +155,8 @@ export class Composer {
       if (submission.kind === "append" && draft.text.trim().startsWith("/bot ")) questions.add(id);
       if (draft.supersedes) void device.discard(submission.timeline, draft.supersedes);
     } catch (error) {
-      if ((error as DeviceError).reason === "CLOSED") return; // the user has signed out
+      // The user has signed out, or another tab has dealt with it.
+      if ((error as DeviceError).reason === "CLOSED" || !drafts.keeps(sending)) return;
       const { cause, text: refusal } = refusalOf(error as DeviceError);
       const orphan = { text: draft.text, refusal: "That message cannot be edited. You can send this as a new one." };
       drafts.push(place, submission.kind === "edit" && cause !== "storage" ? orphan : { ...draft, refusal });

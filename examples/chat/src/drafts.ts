@@ -25,6 +25,8 @@ export interface Sending {
   place: Place;
   draft: Draft;
   submission: Submission;
+  /** Orders those of all tabs. */
+  at: number;
 }
 
 /** Drafts are those of one device. Each place has a stack, so an edit covers a draft and does not replace it. */
@@ -54,15 +56,20 @@ export class Drafts {
 
   /** In the order in which they were sent. */
   get sending(): Sending[] {
-    return this.#read("sending");
+    return this.#keys("sending ").flatMap((key) => this.#read<Sending>(key)).sort((a, b) => a.at - b.at);
   }
 
+  /** Each has a key of its own, because two tabs that change one list would overwrite each other. */
   keep(sending: Sending): void {
-    this.#write("sending", [...this.sending, sending]);
+    this.#write(`sending ${sending.submission.id}`, [sending]);
+  }
+
+  keeps({ submission }: Sending): boolean {
+    return this.#read(`sending ${submission.id}`).length > 0;
   }
 
   drop({ submission }: Sending): void {
-    this.#write("sending", this.sending.filter((other) => other.submission.id !== submission.id));
+    this.#write(`sending ${submission.id}`, []);
   }
 
   get isEmpty(): boolean {

@@ -16,19 +16,49 @@ async function shootBoth({ page, root }, name) {
   }
 }
 
+/** A transaction that lasts as long as its page keeps the device's own ones waiting, as on a busy device. */
+const occupyStore = (page, user) => page.evaluate(async (user) => {
+  const { name } = (await indexedDB.databases()).find((db) => db.name.includes(`user:${user}`));
+  const db = await new Promise((resolve) => (indexedDB.open(name).onsuccess = (e) => resolve(e.target.result)));
+  const store = db.transaction(db.objectStoreNames, "readwrite").objectStore(db.objectStoreNames[0]);
+  const hold = () => (store.get("").onsuccess = hold);
+  hold();
+}, user);
+
+test("a tab that closes right after Enter", async (t) => {
+  const page = await visit(t);
+  const [eve] = await group(page, "Tabs", "eve");
+  async function sendAndClose(text, delay) {
+    const other = new Pane(await newTab(page.context()), 0);
+    await other.open("Tabs");
+    await delay(other.page);
+    await other.send(text);
+    await other.page.close();
+  }
+
+  await t.test("leaves its message to a tab that stays", async () => {
+    await sendAndClose("orphan", (tab) => tab.evaluate(() => void (BroadcastChannel.prototype.postMessage = () => {})));
+    await eve.has("orphan");
+  });
+
+  await t.test("does not bring back what the user then discards", async () => {
+    await eve.setNetwork(false);
+    await sendAndClose("regret", (tab) => occupyStore(tab, "eve"));
+    await eve.act("regret", "Discard");
+    await eve.has("orphan");
+    await page.reload();
+    await eve.setNetwork(true);
+    await eve.send("last");
+    await eve.has("orphan", "last");
+  });
+});
+
 test("typed text", async (t) => {
   const page = await visit(t);
   const [ann, bob] = await group(page, "Desk", "ann", "bob");
 
   await t.test("survives a reload before the device has stored it, and is sent once", async () => {
-    // A transaction that never ends keeps the device's own ones waiting, as on a busy device.
-    await page.evaluate(async () => {
-      const { name } = (await indexedDB.databases()).find((db) => db.name.includes("user:ann"));
-      const db = await new Promise((resolve) => (indexedDB.open(name).onsuccess = (e) => resolve(e.target.result)));
-      const store = db.transaction(db.objectStoreNames, "readwrite").objectStore(db.objectStoreNames[0]);
-      const hold = () => (store.get("").onsuccess = hold);
-      hold();
-    });
+    await occupyStore(page, "ann");
     for (const text of ["one", "two", "three"]) await ann.send(text);
     await ann.input.fill("a draft");
     const stale = await page.evaluate(() => ({ ...localStorage }));
