@@ -97,6 +97,15 @@ func hidesAtEachCut(w *world) {
 	})
 }
 
+// discardsAndHidesAtEachCut deletes a chat in which a discarded message may still arrive.
+func discardsAndHidesAtEachCut(w *world) {
+	w.withBob("hello")
+	w.atEachCut(func(id string) {
+		w.do(input{Do: "discard", Timeline: group, ID: id})
+		w.at(0, "hide")
+	}, func(string) { w.ends(w.hasNoRow) })
+}
+
 func withVersion2(story func(*world)) func(*world) {
 	return func(w *world) {
 		w.version2 = true
@@ -111,6 +120,10 @@ var regretStories = map[string]func(*world){
 	"v2-cuts-around-an-amendment": withVersion2(amendsAtEachCut),
 	"v2-cuts-around-a-discard":    withVersion2(discardsAtEachCut),
 	"v2-cuts-around-a-hide":       withVersion2(hidesAtEachCut),
+
+	"cuts-around-a-discard-and-a-hide":    discardsAndHidesAtEachCut,
+	"v2-cuts-around-a-discard-and-a-hide": withVersion2(discardsAndHidesAtEachCut),
+
 	"a-waiting-message-is-amended-in-place": func(w *world) {
 		w.withBob("root")
 		w.disconnect()

@@ -54,11 +54,18 @@ func IsCleared(t *record.Timeline, op *record.Operation) bool {
 	return op.Reason == "" && slices.Contains(t.ClearedIDs, op.ID)
 }
 
-// Waiting returns the ids of a timeline's messages that are on their way.
+// Waiting returns the ids of a timeline's messages that are on their way, also those that the user has taken back.
 func (o *Outbox) Waiting(timeline string) (ids []string) {
+	if t := o.ledger.Timelines[timeline]; t != nil {
+		ids = slices.Clone(t.Withdrawn)
+	}
 	for _, op := range o.ops {
-		if op.Timeline == timeline && isAloud(op) && op.Reason == "" {
+		switch {
+		case op.Timeline != timeline || op.Reason != "":
+		case isAloud(op):
 			ids = append(ids, op.ID)
+		case op.Kind == record.Recall && op.TargetID != "": // the message itself may have yet to come back
+			ids = append(ids, op.TargetID)
 		}
 	}
 	return ids

@@ -941,60 +941,61 @@ e.timerSeconds=0:e.timerSeconds=ci(s)||void 0)}var Oh=63,hl=s=>s?at(s):void 0,ml
 this.ledger=e;this.operations=[];this.found=new Set;this.#e=!1}#e;async load(){this.operations=await ne(this.ledger.store,
 "o","p");for(let e of this.operations){if(!this.ledger.timelines.has(e.timeline))throw St("an operation lacks its timeli\
 ne");this.found.add(e),e.state==="sending"&&Object.assign(e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;
-return this.#e=!1,e}operation(e,t){return this.operations.find(i=>i.timeline===e&&i.id===t)}waiting(e){return this.operations.
-filter(i=>i.timeline===e&&Mt(i)&&!i.reason).map(i=>i.id)}nextOrder(){return(this.operations.at(-1)?.order??0)+1}enqueue(e){
-let{kind:t,id:i,timeline:r,target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:h,
-expiresAt:p,expiresMillis:y,targetId:x}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,
-order:this.nextOrder(),state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...B({expectedRevision:c,
-timerSeconds:h,expiresAt:p,expiresMillis:y,targetId:x})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).
-dialog?.joinedMillis??0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(
-Bo(e.order),JSON.stringify(e))}setState(e,t){if(e.state=t,t==="sent"&&this.#a(e),t==="sent"&&Qe(e)){let i=ft(this.ledger.
-timelines.get(e.timeline),this.ledger.clusterMillis());e.expiresMillis=Li(i,D(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}
-this.announce(e)}announce(e){this.#d(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,operation:{
-...e}})}requeue(e){return this.setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unkno\
-wn":"rejected")}remove(e){this.operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#d(
-e),this.ledger.deleteKey(Bo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){
-e.state==="sending"&&(e.state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!==
-"sent"&&ss(i)&&i.target===u(t.revises)&&t.sender===(i.sender??this.ledger.reader)&&await this.#t(e,i,t),t.sender===this.
-ledger.reader&&!t.source&&this.recallWithdrawn(e,t.message_id,u(t)),this.forgetSent(e),i?.seqId===u(t)&&this.operations.
-includes(i)&&this.remove(i),this.#i(e,t)}async#t(e,t,i){let r=t.kind!=="append"||await la(t,i);!r&&(!t.editId||hl(i.client_time)!==
-hl(t.clientTime))||(t.seqId=u(i),t.reason="",delete t.detail,Qe(t)&&ca(e),this.setState(t,"sent"),r||this.editAfter(t))}editAfter(e){
-if(this.operation(e.timeline,e.editId))return;let t={...e,kind:"edit",id:e.editId,target:e.seqId,targetId:e.id,clientTime:"",
-timerSeconds:void 0};this.ledger.config.overwritingEdits||(t.expectedRevision=this.#o(0,t)),this.enqueue(t)}recallWithdrawn(e,t,i){
-this.keep(e,t)&&this.enqueue({kind:"recall",id:`recall-${i}-${this.ledger.now}`,timeline:e.id,target:i,targetId:t})}keep(e,t){
-let i=!!e.withdrawn?.includes(t);return i&&(this.ledger.change(e.id).withdrawn=Xt(e.withdrawn,t)),i}#i(e,t){this.#s(e,t);
-for(let i of this.operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,al(i,t),i.reason===
-V?this.revive(i):this.setState(i,i.state))}#s(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==me||i.sender!==t.
-sender||(i.seqId=u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(e)}endLeaves(e,t){
-for(let i of this.operations)i.kind!=="leave"||i.timeline!==e||(i.joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),
-this.finish(i))}takeJoin(e,t,i){for(let r of this.operations){let n=(r.joinedMillis??0)<t&&(r.joinedMillis||i);r.kind!==
-"leave"||r.timeline!==e||!n||(r.joinedMillis=t,r.reason||t<=this.ledger.clusterMillis(r.sinceMillis)?this.storeOperation(
-r):r.maybe||r.state==="sending"?this.finish(r):this.end(r,Me))}}forgetSent(e){for(let t of this.operations){let{seqId:i}=t;
-if(t.timeline!==e.id||t.state!=="sent"||i>e.complete)continue;Qe(t)&&i>=j(e)&&!w(e.intervals,i)?tt(e,f(i,Ye(t)?i+Oh:i)):
-this.remove(t)}}awaitsEcho(e){return this.operations.some(t=>t.timeline===e.id&&t.state==="sent")}dropSent(e){for(let t of this.
-operations)t.timeline!==e.id||t.state!=="sent"||(Ye(t)&&(t.reason="LEFT"),this.remove(t))}resendSent(){for(let e of this.
-operations)e.state==="sent"&&(e.seqId=0,e.maybe=!0,this.requeue(e))}disconnect(){for(let e of this.operations)e.state===
-"sending"&&(e.maybe=!0,this.requeue(e));for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timelines.
-get(e.timeline))}expire(){let{maxAttempts:e=0,maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Oe)){
-let r=i.sinceMillis+t;e>0&&i.attempts>=e||t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){
-let i=this.operation(e,t);if(!i?.reason)return;if(i.reason===V)return Di(this.ledger,e,V);i.reason===lt&&(i.expectedRevision=
-await this.#r(i));let{clearedIds:r}=this.ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Xt(r,
-t)),delete i.restored,this.found.delete(i),this.revive(i)}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",
-attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t,i){let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,
-clientTime:h,expectedRevision:p}=t,y={kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p};
-return y.timerSeconds=t.timerSeconds??void 0,await Ss(this.ledger,e,y),dl(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){
-t?.silent&&(e.attributes={[he]:"",...e.attributes});let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&
-n.target===e.target&&!n.reason);e.attributes={[Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&
-delete e.attributes[Ue];let r=m(t?.thread_seq_id)||L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=di(e.attributes,
-r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||(e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.
-ledger.shown(this.ledger.timelines.get(e.timeline),e.target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.
-operations.filter(r=>r.state==="sent"&&ml(r,t));return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.
-operations)!ml(e,t)||t.order<=e.order||t.state!=="queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,
-this.storeOperation(t))}queuedMute(e){let t=i=>!i.reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.
-filter(t).map(Qo).at(-1)}#d(e){let t=this.ledger.mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.
-exists?!e.maybe:!this.ledger.account.token)&&(this.ledger.change(t.id).dialog=Pe(t.dialog,Qo(e))))}};async function la(s,e){
-let t=Z({sender:e.sender,client_time:s.clientTime},s),i=s.attributes?.[$t]===void 0?J(e):e;return await ht(i)===await ht(
-t)}function ca(s){s.audience?.outdated||(s.audience={...s.audience,outdated:!0})}var Sh=400,fn=s=>!!(s.role||s.left||s.audience?.exists),pn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
+return this.#e=!1,e}operation(e,t){return this.operations.find(i=>i.timeline===e&&i.id===t)}waiting(e){let t=this.operations.
+filter(i=>i.timeline===e&&!i.reason).flatMap(i=>Mt(i)?i.id:i.kind==="recall"&&i.targetId||[]);return[...this.ledger.timelines.
+get(e)?.withdrawn??[],...t]}nextOrder(){return(this.operations.at(-1)?.order??0)+1}enqueue(e){let{kind:t,id:i,timeline:r,
+target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:h,expiresAt:p,expiresMillis:y,
+targetId:x}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,order:this.nextOrder(),
+state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...B({expectedRevision:c,timerSeconds:h,
+expiresAt:p,expiresMillis:y,targetId:x})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).dialog?.joinedMillis??
+0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(Bo(e.order),JSON.stringify(
+e))}setState(e,t){if(e.state=t,t==="sent"&&this.#a(e),t==="sent"&&Qe(e)){let i=ft(this.ledger.timelines.get(e.timeline),
+this.ledger.clusterMillis());e.expiresMillis=Li(i,D(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}this.announce(
+e)}announce(e){this.#d(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}requeue(e){
+return this.setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unknown":"rejected")}remove(e){
+this.operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#d(e),this.ledger.deleteKey(
+Bo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){e.state==="sending"&&(e.
+state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!=="sent"&&ss(i)&&i.target===
+u(t.revises)&&t.sender===(i.sender??this.ledger.reader)&&await this.#t(e,i,t),t.sender===this.ledger.reader&&!t.source&&
+this.recallWithdrawn(e,t.message_id,u(t)),this.forgetSent(e),i?.seqId===u(t)&&this.operations.includes(i)&&this.remove(i),
+this.#i(e,t)}async#t(e,t,i){let r=t.kind!=="append"||await la(t,i);!r&&(!t.editId||hl(i.client_time)!==hl(t.clientTime))||
+(t.seqId=u(i),t.reason="",delete t.detail,Qe(t)&&ca(e),this.setState(t,"sent"),r||this.editAfter(t))}editAfter(e){if(this.
+operation(e.timeline,e.editId))return;let t={...e,kind:"edit",id:e.editId,target:e.seqId,targetId:e.id,clientTime:"",timerSeconds:void 0};
+this.ledger.config.overwritingEdits||(t.expectedRevision=this.#o(0,t)),this.enqueue(t)}recallWithdrawn(e,t,i){this.keep(
+e,t)&&this.enqueue({kind:"recall",id:`recall-${i}-${this.ledger.now}`,timeline:e.id,target:i,targetId:t})}keep(e,t){let i=!!e.
+withdrawn?.includes(t);return i&&(this.ledger.change(e.id).withdrawn=Xt(e.withdrawn,t)),i}#i(e,t){this.#s(e,t);for(let i of this.
+operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,al(i,t),i.reason===V?this.revive(i):
+this.setState(i,i.state))}#s(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==me||i.sender!==t.sender||(i.seqId=
+u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(e)}endLeaves(e,t){for(let i of this.
+operations)i.kind!=="leave"||i.timeline!==e||(i.joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),this.finish(i))}takeJoin(e,t,i){
+for(let r of this.operations){let n=(r.joinedMillis??0)<t&&(r.joinedMillis||i);r.kind!=="leave"||r.timeline!==e||!n||(r.
+joinedMillis=t,r.reason||t<=this.ledger.clusterMillis(r.sinceMillis)?this.storeOperation(r):r.maybe||r.state==="sending"?
+this.finish(r):this.end(r,Me))}}forgetSent(e){for(let t of this.operations){let{seqId:i}=t;if(t.timeline!==e.id||t.state!==
+"sent"||i>e.complete)continue;Qe(t)&&i>=j(e)&&!w(e.intervals,i)?tt(e,f(i,Ye(t)?i+Oh:i)):this.remove(t)}}awaitsEcho(e){return this.
+operations.some(t=>t.timeline===e.id&&t.state==="sent")}dropSent(e){for(let t of this.operations)t.timeline!==e.id||t.state!==
+"sent"||(Ye(t)&&(t.reason="LEFT"),this.remove(t))}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.seqId=0,
+e.maybe=!0,this.requeue(e))}disconnect(){for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e));
+for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timelines.get(e.timeline))}expire(){let{maxAttempts:e=0,
+maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Oe)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
+t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);if(!i?.
+reason)return;if(i.reason===V)return Di(this.ledger,e,V);i.reason===lt&&(i.expectedRevision=await this.#r(i));let{clearedIds:r}=this.
+ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Xt(r,t)),delete i.restored,this.found.delete(i),
+this.revive(i)}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t,i){
+let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p}=t,y={kind:r,id:n,timeline:o,
+target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p};return y.timerSeconds=t.timerSeconds??void 0,await Ss(
+this.ledger,e,y),dl(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){t?.silent&&(e.attributes={[he]:"",...e.attributes});
+let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&n.target===e.target&&!n.reason);e.attributes={
+[Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&delete e.attributes[Ue];let r=m(t?.thread_seq_id)||
+L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=di(e.attributes,r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||
+(e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.ledger.shown(this.ledger.timelines.get(e.timeline),e.
+target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&ml(r,t));
+return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)!ml(e,t)||t.order<=e.order||t.state!==
+"queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.
+reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(Qo).at(-1)}#d(e){let t=this.ledger.
+mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.maybe:!this.ledger.account.token)&&
+(this.ledger.change(t.id).dialog=Pe(t.dialog,Qo(e))))}};async function la(s,e){let t=Z({sender:e.sender,client_time:s.clientTime},
+s),i=s.attributes?.[$t]===void 0?J(e):e;return await ht(i)===await ht(t)}function ca(s){s.audience?.outdated||(s.audience=
+{...s.audience,outdated:!0})}var Sh=400,fn=s=>!!(s.role||s.left||s.audience?.exists),pn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){this.#e.
 clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=m((t??i)?.participants_version),
 o=n?"participants":"version",a=n||(t?.inboxes?m(t.recipients_version):0);if(n&&(this.link.hashes=!0),a>0&&a!==r[o]){this.

@@ -63,10 +63,11 @@ export class Outbox {
     return this.operations.find((op) => op.timeline === timeline && op.id === id);
   }
 
-  /** Returns the ids of a timeline's messages that are on their way. */
+  /** Returns the ids of a timeline's messages that are on their way, also those that the user has taken back. */
   waiting(timeline: string): string[] {
-    const messages = this.operations.filter((op) => op.timeline === timeline && appendsAloud(op) && !op.reason);
-    return messages.map((op) => op.id);
+    const ids = this.operations.filter((op) => op.timeline === timeline && !op.reason)
+      .flatMap((op) => (appendsAloud(op) ? op.id : (op.kind === "recall" && op.targetId) || []));
+    return [...(this.ledger.timelines.get(timeline)?.withdrawn ?? []), ...ids];
   }
 
   /** Returns the place after the last operation. */
