@@ -129,6 +129,30 @@ func TestAPageCostsWhatItHolds(t *testing.T) {
 	}
 }
 
+func TestAPageLeapsOverRedactedSpam(t *testing.T) {
+	t.Parallel()
+	const spam, spared = 6000, 3000
+	r := newRoom(t, Level)
+	r.repeat(25+spam, func() []byte { return r.post("bob") })
+	seq := tidemark.SeqID(24)
+	r.repeat(spam, func() []byte {
+		if seq++; seq == spared {
+			seq++
+		}
+		r.ids++
+		return Revise{SeqID: seq, Redact: true, Draft: taggedDraft("bob", r.ids, false)}.Encode()
+	})
+	r.repeat(25, func() []byte { return r.post("bob") })
+	r.succeed(r.store.Sync())
+	for _, start := range []query.Start{query.StartNewest, query.StartSeq} {
+		before := r.store.Metrics().TableSteps
+		r.read50(query.Range{MessagesOnly: true, WithoutRedacted: true}, start) // 50 only with the spared one
+		if steps := r.store.Metrics().TableSteps - before; steps > 3500 {
+			t.Errorf("%d steps; only the three blocks that are redacted in part need any", steps)
+		}
+	}
+}
+
 func BenchmarkSparsePage(b *testing.B) {
 	for _, n := range []int{20_000, 200_000} {
 		for _, p := range sparsePages {

@@ -119,9 +119,28 @@ func (s *selection) pass(seq tidemark.SeqID) tidemark.SeqID {
 		return s.leap(seq, s.lastRevision)
 	}
 	if s.redacted != nil && s.redacted.reach(seq) == seq {
-		return s.after(seq, 1)
+		return s.after(s.lastRedacted(seq), 1)
 	}
 	return s.onPass(seq)
+}
+
+// lastRedacted returns the other end of the block that begins at seq if all its entries are redacted, or else seq.
+func (s *selection) lastRedacted(seq tidemark.SeqID) tidemark.SeqID {
+	const blockSeqs = 1 << markBlockBits
+	block, last := uint64(seq)/blockSeqs, s.after(seq, blockSeqs-1)
+	if uint64(last)/blockSeqs != block || !s.within.has(last) { // the count of a trimmed block may be wrong
+		return seq
+	}
+	key := appendMarkKey(nil, tableRedacted, s.entries.number, everyone, markBlocks, block)
+	value, found, err := s.view.find(key)
+	var count uint64
+	if found {
+		count, err = decodeCount(key, value)
+	}
+	if s.fail(err); count != blockSeqs {
+		return seq
+	}
+	return last
 }
 
 // leap returns the entry after a run of excluded ones that begins at seq. find returns some entry of that run, as far
