@@ -273,6 +273,8 @@ func (c *Client) run(conn *grpc.ClientConn) error {
 	if err != nil {
 		return err
 	}
+	// gRPC lets calls use a new connection before it reports the new state, which would look like a GOAWAY below.
+	conn.WaitForStateChange(ctx, connectivity.Connecting)
 	first, err := upstream.Recv()
 	if err != nil {
 		return err
