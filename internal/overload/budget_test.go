@@ -76,8 +76,10 @@ func TestOnlySlowConnectionsAreClosed(t *testing.T) {
 
 func TestSlowConnectionsLeaveOthersMoreThanOneMessage(t *testing.T) {
 	b := NewBudget(DefaultBudget, Shares{})
-	b.Open(nil).Add(Streamed, DefaultBudget/8*5-mib) // too little for any to be closed
-	a := b.Open(nil)
+	slow, a := b.Open(func() {}), b.Open(func() {})
+	defer slow.Close()
+	defer a.Close()
+	slow.Add(Streamed, DefaultBudget/8*5-mib) // too little for any to be closed
 	for i := range 2 {
 		if !a.Take(Unread, mib) {
 			t.Errorf("request %d is refused", i+1)
