@@ -65,18 +65,23 @@ func TestAReadGoesOnAfterAPageOfLeftOutEntries(t *testing.T) {
 		defer sdk.Close()
 		root := client.Draft{Timeline: "conv/1"}
 		must(sdk.Append(ctx, root))(t)
+		// A page would leap over blocks that have nothing but replies.
+		reaction := client.Draft{Timeline: "conv/1", Sender: "ann"}
+		batch := append(slices.Repeat([]client.Draft{must(root.Tagged("thread/1"))(t)}, 1000),
+			must(reaction.Tagged("react/1/x"))(t))
 		for range 50 {
-			must(sdk.AppendBatch(ctx, slices.Repeat([]client.Draft{must(root.Tagged("thread/1"))(t)}, 1001)))(t)
+			must(sdk.AppendBatch(ctx, batch))(t)
 		}
+		// Of its 50,000 steps, the page spends eight on a seek.
 		options := []client.ReadOption{client.Newest(5), client.WithoutReplies(), client.WithSummaries()}
-		if page := must(sdk.Read(ctx, "conv/1", options...))(t); len(page.Messages) > 0 || !page.More || page.Next != 51 {
+		if page := must(sdk.Read(ctx, "conv/1", options...))(t); len(page.Messages) > 0 || !page.More || page.Next != 59 {
 			t.Errorf("the first page is %+v", page)
 		}
 		var replies []uint64
 		for m, err := range sdk.Messages(ctx, "conv/1", options...) {
 			replies = append(replies, must(m, err)(t).Summary.Replies.Count)
 		}
-		if !slices.Equal(replies, []uint64{50_050}) {
+		if !slices.Equal(replies, []uint64{50_000}) {
 			t.Errorf("the main line has messages with %v replies", replies)
 		}
 	})
