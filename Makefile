@@ -1,6 +1,6 @@
 # Tidemark. `make` prints the targets of every day; `make demo` and `make test` need nothing but Go.
 
-# Everything is compiled as internal/recipe compiles the binary. So tests run the code that is shipped, and all
+# Everything is compiled as testbed/recipe compiles the binary. So tests run the code that is shipped, and all
 # builds share one cache, in any directory.
 export CGO_ENABLED := 0
 # -toolexec changes no result. It spares the compiler, the linker and vet most collections of garbage, and nothing else.
@@ -19,6 +19,7 @@ PROMTOOL ?= go run -modfile=tools/promtool/go.mod -tags remove_all_sd,enable_dns
 	-gcflags='k8s.io/...=-N -l -dwarf=false' github.com/prometheus/prometheus/cmd/promtool
 HELM ?= go run -modfile=tools/helm/go.mod helm.sh/helm/v4/cmd/helm
 BIN := bin/tidemark
+CONSOLE := cmd/tidemark/internal/console
 DRILL ?= 2048
 TIMELINES ?= 1000000
 TESTFLAGS ?=
@@ -51,7 +52,7 @@ help-all:
 ##@ Every day
 
 build: ## build bin/tidemark
-	go run ./internal/recipe/build -o $(BIN)
+	go run ./testbed/recipe/build -o $(BIN)
 
 install: build ## build the binary as it is shipped, and copy it to BINDIR (default: where go install puts programs)
 	mkdir -p "$(BINDIR:~/%=$(HOME)/%)"
@@ -66,14 +67,13 @@ run: build ## run a local cluster of three nodes until Ctrl-C
 # `make check` runs all of vet. The part that go test would run costs a minute with a cold cache.
 TEST := go test -vet=off
 
-# internal/testbed/depth says what a depth is.
+# testbed/depth says what a depth is.
 DEEP := TEST_TIDEMARK_DEPTH=deep
 
 # The tests of these packages test a harness, an example or the repository, and not the product. The simulation is the
-# one harness whose tests run the product.
-HARNESSES = $(filter-out tidemark/jepsen/sim,$(shell go list ./jepsen/... ./examples/... ./internal/repo/... \
-	./internal/testbed/... ./internal/archive/bucket/buckettest ./rpc/rpctest ./cmd/tidemark/manuals \
-	./cmd/tidemark/internal/bench/...))
+# one harness whose tests run the product, and e2e runs the README's commands.
+HARNESSES = $(filter-out tidemark/jepsen/sim tidemark/testbed/e2e%,$(shell go list ./jepsen/... ./examples/... \
+	./testbed/... ./housekeeping/archive/bucket/buckettest ./cmd/tidemark/manuals ./cmd/tidemark/internal/bench/...))
 # go test would compile a package without tests too.
 PRODUCT = $(filter-out $(HARNESSES),$(shell go list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 # Most tests have a small heap, which Go would collect hundreds of times a second.
@@ -88,7 +88,7 @@ test-deep: ## run the tests with all their seeds, crash points and sizes; PACKAG
 
 # Unless PACKAGES names them, the detector leaves these out: it cannot see into the processes that some start, and the
 # others run in one goroutine, or in clusters whose parts it sees elsewhere.
-NOT_RACED := jepsen|examples|docs|internal/(e2e|repo|planted|recipe)|cmd/tidemark/(manuals|internal/(cli|bench|model))
+NOT_RACED := jepsen|examples|docs|testbed/(e2e|repo|recipe)|internal/planted|cmd/tidemark/(manuals|internal/(cli|bench|model))
 # Of the store and the state machine it sees the tests with several goroutines. Their models and crash searches have
 # one, and are ten times slower with the detector. A test that starts a goroutine itself is found. Name any other here.
 STARTS_GOROUTINE := /^func / {split($$2, name, "[()]")} name[1] ~ /^Test/ && /^\t+go |\.Go.func/ {printf "|^%s$$", name[1]}
@@ -117,10 +117,10 @@ fix-format: ## format all files
 
 fix-generated: ## generate code, OpenAPI and TypeScript from the .proto files, and the references from the code
 	$(BUF) generate
-	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/openapi docs/openapi.json
-	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/apidoc docs/reference/api.md
-	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript sdk/typescript/src/wire.ts
-	$(BUF) build --as-file-descriptor-set -o - | go run ./internal/repo/gen/typescript -calls console/src/api.ts
+	$(BUF) build --as-file-descriptor-set -o - | go run ./testbed/repo/gen/openapi docs/openapi.json
+	$(BUF) build --as-file-descriptor-set -o - | go run ./testbed/repo/gen/apidoc docs/reference/api.md
+	$(BUF) build --as-file-descriptor-set -o - | go run ./testbed/repo/gen/typescript sdk/typescript/src/wire.ts
+	$(BUF) build --as-file-descriptor-set -o - | go run ./testbed/repo/gen/typescript -calls $(CONSOLE)/src/api.ts
 	@$(MAKE) --no-print-directory fix-references
 
 clean: ## remove build results, and the data of make run
@@ -128,7 +128,7 @@ clean: ## remove build results, and the data of make run
 
 ##@ More tests
 
-SIZE_FILES = $(shell git grep -l --untracked 'depth\.Only(t)' -- '*_test.go' ':!bench' ':!internal/repo')
+SIZE_FILES = $(shell git grep -l --untracked 'depth\.Only(t)' -- '*_test.go' ':!bench' ':!testbed/repo')
 CALLS_ONLY := /^func / {split($$2, name, "[()]")} /depth\.Only\(t\)/ {printf "|^%s$$", name[1]}
 test-sizes: ## run only the tests of sizes, which the quick depth skips
 	$(DEEP) $(TEST) -timeout 30m $(TESTFLAGS) -run '^$$$(shell awk '$(CALLS_ONLY)' $(SIZE_FILES))' \
@@ -148,19 +148,19 @@ verify-race-tests: ## fail if the tests of the store and the state machine do no
 
 test-race-rush: race-binary ## run a messenger with the race detector through a rush hour and changes of the leader; needs a C compiler
 	TEST_TIDEMARK_BINARY=$(abspath $(RACE_BIN)) $(TEST) -count=1 -v -tags e2e,raced -timeout 20m $(TESTFLAGS) \
-		-run TestRaced ./internal/e2e
+		-run TestRaced ./testbed/e2e
 
 CHAT_NPM := npm --prefix examples/chat run --silent
-BUNDLE_CONSOLE := $(TOOL) github.com/evanw/esbuild/cmd/esbuild console/src/main.tsx \
+BUNDLE_CONSOLE := $(TOOL) github.com/evanw/esbuild/cmd/esbuild $(CONSOLE)/src/main.tsx \
 	--bundle --minify --line-limit=120 --format=esm --target=es2022 \
-	--tsconfig=console/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
+	--tsconfig=$(CONSOLE)/tsconfig.json --log-level=warning --banner:js='/* Built by make fix-console. Contains Preact (MIT). */'
 test-web: build verify-bundles verify-web ## test the TypeScript device layer, and the chat, Web Push and the console in a browser; needs Node and Chromium
 	npm --prefix sdk/typescript test
 	sdk/test-device-readme $(abspath $(BIN))
 	TIDEMARK_REPLAY='npm --prefix ../sdk/typescript run --silent replay' $(DEEP) $(TEST) -count=1 ./device -run TestModel
 	$(CHAT_NPM) test
 	npm --prefix examples/push run --silent test
-	npm --prefix console run --silent test
+	npm --prefix $(CONSOLE) run --silent test
 
 # Scripts that were written for a release may still name the halves of these two tiers.
 test-e2e-gateway test-e2e-others: test-e2e
@@ -219,40 +219,40 @@ fuzz: ## run each fuzz test for 20 seconds
 	done
 
 test-chat: build ## import CHAT=file.jsonl.gz twice into three nodes, export it, and compare
-	TIDEMARK_CHAT=$(abspath $(CHAT)) $(E2E) -v -timeout 15m -run 'TestChat$$' ./internal/e2e
+	TIDEMARK_CHAT=$(abspath $(CHAT)) $(E2E) -v -timeout 15m -run 'TestChat$$' ./testbed/e2e
 
 POSTGRES ?= $(lastword $(wildcard /usr/lib/postgresql/*/bin))
 test-postgres: build ## import chat from a real PostgreSQL; POSTGRES=its programs, TIDEMARK_CHAT=a larger chat
 	test -x "$(POSTGRES)/initdb"
-	TIDEMARK_POSTGRES=$(POSTGRES) $(E2E) -v -run 'TestMovingInFromPostgres$$' ./internal/e2e
+	TIDEMARK_POSTGRES=$(POSTGRES) $(E2E) -v -run 'TestMovingInFromPostgres$$' ./testbed/e2e
 
 WEED ?= $(or $(shell command -v weed),$(CACHE)/seaweedfs/bin/weed)
-WITH_S3 = go run ./internal/testbed/withs3 -weed $(abspath $(WEED))
+WITH_S3 = go run ./testbed/withs3 -weed $(abspath $(WEED))
 test-archive: build $(WEED) ## test the archive and backups against a real SeaweedFS; needs micromamba, or WEED=its program
-	$(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./internal/archive/...; \
-		$(E2E) -timeout 20m $(TESTFLAGS) -run "Archive|Bucket" ./internal/e2e'
+	$(WITH_S3) sh -ec '$(TEST) -count=1 -timeout 20m $(TESTFLAGS) ./housekeeping/archive/...; \
+		$(E2E) -timeout 20m $(TESTFLAGS) -run "Archive|Bucket" ./testbed/e2e'
 
 $(CACHE)/seaweedfs/bin/weed:
 	@command -v micromamba >/dev/null || { echo "install micromamba, or install SeaweedFS and set WEED=/path/to/weed"; exit 1; }
 	micromamba create --yes --quiet --prefix $(CACHE)/seaweedfs --override-channels --channel conda-forge seaweedfs=4.18
 
 test-search: build ## index DATA=file.jsonl.gz (default: the sample) while the leader and the search server are killed, and check the index
-	TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) $(E2E) -v -timeout 20m -run TestSearchFailover ./internal/e2e
+	TIDEMARK_CHAT=$(if $(DATA),$(abspath $(DATA))) $(E2E) -v -timeout 20m -run TestSearchFailover ./testbed/e2e
 
 test-packages: ## build twice and compare; as root with debootstrap, also run the image, and install, upgrade and remove the deb
 	go test -C deploy -count=1 -v -timeout 30m ./...
 
-test-console-scale: build console/node_modules ## use the console on TIMELINES (1,000,000) timelines over a slow link; print calls, bytes and times
-	TIMELINES=$(TIMELINES) node --test --test-reporter=spec console/test/scale.test.js
+test-console-scale: build $(CONSOLE)/node_modules ## use the console on TIMELINES (1,000,000) timelines over a slow link; print calls, bytes and times
+	TIMELINES=$(TIMELINES) node --test --test-reporter=spec $(CONSOLE)/test/scale.test.js
 
 test-snapshot-1gib: build ## have a follower catch up by a snapshot of more than 1 GiB during appends
-	$(LONG) -v -timeout 30m -run TestSnapshotStream ./internal/e2e
+	$(LONG) -v -timeout 30m -run TestSnapshotStream ./testbed/e2e
 
 test-restart-5m: build ## restart a node with 5 million messages, check that it has them, and print the times
-	$(LONG) -v -timeout 30m -run 'TestRestart$$' ./internal/e2e
+	$(LONG) -v -timeout 30m -run 'TestRestart$$' ./testbed/e2e
 
 restore-drill: build ## back up DRILL (2048) MiB under load, wipe all nodes, restore elsewhere, and compare; print sizes and times
-	TIDEMARK_DRILL_MIB=$(DRILL) $(E2E) -v -timeout 60m -run 'TestRestoreDrill$$' ./internal/e2e
+	TIDEMARK_DRILL_MIB=$(DRILL) $(E2E) -v -timeout 60m -run 'TestRestoreDrill$$' ./testbed/e2e
 
 %/node_modules: %/package-lock.json
 	npm --prefix $* ci --ignore-scripts --no-audit --no-fund
@@ -291,7 +291,7 @@ verify-vet: ## run go vet on all modules, and on the build with planted bugs
 	go vet -C deploy ./...
 
 verify-repository: ## check the imports, the sizes of files and functions, and the links and names in the manual
-	@$(FEW_COLLECTIONS) $(TEST) -timeout 30m $(TESTFLAGS) ./internal/repo/lint
+	@$(FEW_COLLECTIONS) $(TEST) -timeout 30m $(TESTFLAGS) ./testbed/repo/lint
 
 STATICCHECK := $(abspath $(CACHE))/staticcheck
 FEW_COLLECTIONS_IN_LINT := GOGC=800 GOMEMLIMIT=4GiB
@@ -300,17 +300,17 @@ verify-staticcheck: ## run staticcheck
 	$(FEW_COLLECTIONS_IN_LINT) $(STATICCHECK) -tags $(TAGS) ./...
 	for module in bench deploy; do (cd $$module && $(FEW_COLLECTIONS_IN_LINT) $(STATICCHECK) ./...) || exit 1; done
 
-verify-eslint: internal/repo/eslint/node_modules ## run ESLint on the TypeScript device layer, the console, the chat and the gates; needs Node
-	npm --prefix internal/repo/eslint run --silent lint
+verify-eslint: testbed/repo/eslint/node_modules ## run ESLint on the TypeScript device layer, the console, the chat and the gates; needs Node
+	npm --prefix testbed/repo/eslint run --silent lint
 
-verify-bundles: examples/chat/node_modules console/node_modules ## fail if the bundle of the chat or of the console differs from its sources; needs Node
+verify-bundles: examples/chat/node_modules $(CONSOLE)/node_modules ## fail if the bundle of the chat or of the console differs from its sources; needs Node
 	@$(CHAT_NPM) bundle | cmp -s - examples/chat/page/chat.js || { echo "the chat's bundle is stale; run make fix-chat"; exit 1; }
-	@$(BUNDLE_CONSOLE) | cmp -s - console/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
+	@$(BUNDLE_CONSOLE) | cmp -s - $(CONSOLE)/page/console.js || { echo "the console's bundle is stale; run make fix-console"; exit 1; }
 
-verify-web: verify-eslint compile-device examples/chat/node_modules examples/push/node_modules console/node_modules ## lint the TypeScript device layer, the chat, Web Push and the console, and check their types; needs Node
+verify-web: verify-eslint compile-device examples/chat/node_modules examples/push/node_modules $(CONSOLE)/node_modules ## lint the TypeScript device layer, the chat, Web Push and the console, and check their types; needs Node
 	$(CHAT_NPM) check
 	npm --prefix examples/push run --silent check
-	npm --prefix console run --silent check
+	npm --prefix $(CONSOLE) run --silent check
 
 verify-phones: compile-hermes examples/expo/node_modules ## check the types of the Hermes tests and the Expo example, and lint the C library and Kotlin; needs Node, Maven and a C compiler
 	$(EXPO_NPM) check
@@ -325,7 +325,7 @@ verify-vulnerabilities: ## run govulncheck, if its database can be reached
 verify-generated: ## fail if a generated file differs from its source
 	$(BUF) lint
 	@$(MAKE) --no-print-directory fix-generated
-	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts console/src/api.ts docs/reference/api.md docs/reference/cli.md docs/reference/metrics.md $(CHART)/flags.yaml); \
+	@stale=$$(git status --porcelain -- '*.pb.go' docs/openapi.json sdk/typescript/src/wire.ts $(CONSOLE)/src/api.ts docs/reference/api.md docs/reference/cli.md docs/reference/metrics.md $(CHART)/flags.yaml); \
 	if [ -n "$$stale" ]; then echo "generated code is not up to date; commit:"; echo "$$stale"; exit 1; fi
 
 # Go's cache of tests does not see the files outside a module, and these two modules use the product's.
@@ -340,10 +340,10 @@ verify-deploy: ## vet the module deploy, and run its quick tests
 fix-references: ## write docs/reference/cli.md, docs/reference/metrics.md and the flags that the chart knows
 	go run ./cmd/tidemark/manuals -markdown docs/reference/cli.md
 	go run ./cmd/tidemark/manuals -chart $(CHART)/flags.yaml
-	go run ./internal/repo/gen/metrics docs/reference/metrics.md
+	go run ./testbed/repo/gen/metrics docs/reference/metrics.md
 
-fix-console: console/node_modules ## build the bundle of the console from its sources
-	$(BUNDLE_CONSOLE) --outfile=console/page/console.js
+fix-console: $(CONSOLE)/node_modules ## build the bundle of the console from its sources
+	$(BUNDLE_CONSOLE) --outfile=$(CONSOLE)/page/console.js
 
 fix-chat: examples/chat/node_modules ## build the bundle of the chat from its sources and those of the device layer
 	$(CHAT_NPM) bundle -- --outfile=page/chat.js
@@ -351,5 +351,5 @@ fix-chat: examples/chat/node_modules ## build the bundle of the chat from its so
 fix-chart: ## write the golden files of the chart
 	@for case in $(CHART_CASES); do $(RENDER) > $$case.golden.yaml || exit 1; done
 
-include jepsen/faults.mk bench/bench.mk internal/repo/compat/gates.mk $(wildcard sdk/*.mk) deploy/systemd/systemd.mk \
+include jepsen/faults.mk bench/bench.mk testbed/repo/compat/gates.mk $(wildcard sdk/*.mk) deploy/systemd/systemd.mk \
 	$(wildcard tools/*/*.mk)

@@ -5,7 +5,11 @@ go 1.27.0
 // Some packages of npm bring Go source. The builds of the SDKs delete directories while CI walks ./... beside them.
 ignore (
 	./build
-	./sdk
+	./sdk/java
+	./sdk/kotlin
+	./sdk/node
+	./sdk/python
+	./sdk/typescript
 	node_modules
 )
 

@@ -48,16 +48,16 @@ bench-hooks: ## measure what a hook costs, whether it keeps up, and its memory; 
 	$(SUITE) hooks $(BENCHFLAGS)
 
 bench-import: build ## import a table, and one ten times as large; TIDEMARK_ROWS=100000
-	$(E2E) -run '^$$' -bench MovingIn -benchtime 1x ./internal/e2e
+	$(E2E) -run '^$$' -bench MovingIn -benchtime 1x ./testbed/e2e
 
 bench-selftest: build ## compare the memory of tidemark selftest after 10 million appends with that after 1 million
-	$(E2E) -timeout 60m -run '^$$' -bench SelftestMemory -benchtime 1x ./internal/e2e
+	$(E2E) -timeout 60m -run '^$$' -bench SelftestMemory -benchtime 1x ./testbed/e2e
 
 bench-archive: ## measure what the archive saves in disk and joins, and costs in latency and requests; BENCHFLAGS=-messages=10000000
 	$(SUITE) archive $(BENCHFLAGS)
 
-bench-console: build console/node_modules ## measure the latency of appends without a console, and with ten open ones
-	node console/test/cost.js
+bench-console: build $(CONSOLE)/node_modules ## measure the latency of appends without a console, and with ten open ones
+	node $(CONSOLE)/test/cost.js
 
 bench-device: ## measure the device layer, and draw docs/reference/benchmarks/device.svg
 	$(DRAW_DEVICE)

@@ -12,8 +12,8 @@ import (
 	"tidemark"
 	"tidemark/internal/api/problem"
 	"tidemark/internal/api/relay"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func archiveDown() error {

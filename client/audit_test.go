@@ -11,9 +11,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/pebblestore"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // An audit of replicas that accept writes finds no difference, and names a member that does not

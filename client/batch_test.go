@@ -10,7 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func drafts(n int) []client.Draft {

@@ -17,7 +17,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // TestMain fails if a goroutine of the client outlives it.

@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func TestCloseDrains(t *testing.T) { bubble.Run(t, testCloseDrains) }

@@ -10,9 +10,9 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/housekeeping"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 const retentionRound = 20 * time.Millisecond

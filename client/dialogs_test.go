@@ -13,9 +13,9 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/affinity"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // dialDialogs gives bob one read and one unread message in each of a, b and c, in this order.

@@ -13,8 +13,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/wait"
 )
 
 // eventually waits until the condition holds.

@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // The client knows every reason in the table of docs/errors.md, and draws the conclusion that the

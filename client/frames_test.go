@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // What waits while a node is busy goes into few frames, of at most 64 KiB. Before the node has said

@@ -13,8 +13,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // After a restore, one session read fails, whether a read or another call is the first to notice.

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // Writes leave a node that does not answer when another node reports that it leads, long before the

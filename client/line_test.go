@@ -18,8 +18,8 @@ import (
 	"tidemark/client"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/overload"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 var ofConversation = []string{"scope", "conversation"}

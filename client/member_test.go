@@ -17,13 +17,13 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/testbed/balancer"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/balancer"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // served records which nodes have done the work of which calls.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // seed stores a message in conv/1 without a client, whose calls the nodes would count with those of the one under test.

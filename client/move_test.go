@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"tidemark/client"
-	"tidemark/internal/testbed/balancer"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/balancer"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // stall is the default stall timeout.

@@ -12,8 +12,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 // This is the property that the pipeline exists for. Callers append thousands of messages without

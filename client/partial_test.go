@@ -7,8 +7,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // In Ack, in Sync and in CursorsIn, a timeline that was deleted or misspelled has an error of its

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // brittleConn breaks when it has carried limit bytes, unless that is 0.

@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // A revision and a redaction show at the old SeqID on every node, and as entries at the end of the

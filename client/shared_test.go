@@ -19,12 +19,12 @@ import (
 	"tidemark/client"
 	"tidemark/internal/planted"
 	raftcluster "tidemark/internal/raftlog/cluster"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/internal/testbed/wait"
 	"tidemark/raftnode"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 const unconfirmedReads, repeatedReads = "tidemark_rpc_reads_unconfirmed_total", "tidemark_rpc_reads_repeated_total"

@@ -15,13 +15,13 @@ import (
 	"tidemark/client"
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/multiplex/multiplexpb"
-	"tidemark/internal/testbed/balancer"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/internal/testbed/wait"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/balancer"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // A node sends a client with an unknown user agent away by a GOAWAY, which ends no stream.

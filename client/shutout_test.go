@@ -11,9 +11,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // A node without a leader refuses each attempt after a while. Whenever the deadline falls, the write was not sent.

@@ -10,8 +10,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // The leader waits 3 s for a member to accept the log, which is as long as the default stall timeout.

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 func TestABrokenStreamStoresWholeCharacters(t *testing.T) {

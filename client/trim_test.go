@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // Trimmed messages are gone on every node, readers who are behind learn about it, and the rest can

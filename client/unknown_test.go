@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // notKnown checks that err says that the outcome is unknown, and nothing more definite.

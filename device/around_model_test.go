@@ -8,8 +8,8 @@ import (
 
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/record"
-	"tidemark/internal/testbed/depth"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/depth"
 )
 
 // upToAnchor returns how many of the messages are not after the anchor of a view.

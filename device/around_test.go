@@ -10,10 +10,10 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 func TestWindowsAroundArchivedMessages(t *testing.T) {

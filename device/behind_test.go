@@ -12,9 +12,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // metered counts the bytes of the frames that a device gets.

@@ -13,9 +13,9 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/device/direct"
-	"tidemark/internal/testbed/must"
+	"tidemark/device/internal/direct"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 func (a *app) sums(want tidemark.UnreadTotals) {

@@ -15,13 +15,13 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/device/direct"
-	"tidemark/gateway"
+	"tidemark/device/internal/direct"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/must"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
+	"tidemark/messenger/gateway"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // patience bounds each wait of a test.

@@ -11,8 +11,8 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // like has the users with some numbers react to a message.

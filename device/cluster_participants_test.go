@@ -8,9 +8,9 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/internal/testbed/bare"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bare"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // messenger is a secure cluster with the two grants of a messenger, and a gateway.

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // pair has Alice and Bob in a direct conversation with the settings of a messenger.

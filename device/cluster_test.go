@@ -15,9 +15,9 @@ import (
 	"tidemark/client"
 	"tidemark/device"
 	"tidemark/device/boltstore"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 const room = "conv/1"

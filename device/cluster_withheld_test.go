@@ -6,9 +6,9 @@ import (
 
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/internal/testbed/longstop"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/longstop"
+	"tidemark/testbed/must"
 )
 
 // The device's clock is two hours behind the cluster's, so only the cluster says that the message has expired.

@@ -6,9 +6,9 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // Both transports get the same requests, and must send the same frames. Only texts for people may differ.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // These tests are about what a device still holds when the app or the gateway ends something. They run in virtual time.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // openFixture returns a device on a recorded store. Never write such a file again: a new format

@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // scripted is a connection that has some frames, and then nothing.

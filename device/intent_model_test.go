@@ -6,8 +6,8 @@ import (
 	"tidemark/device/internal/outbox"
 	"tidemark/device/internal/record"
 	"tidemark/device/internal/settings"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // This file adds copies of the store to the model, and changes that another device undoes before they are repeated.

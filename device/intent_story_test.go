@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // withVersions is withThreads in version 2, with the main line read.

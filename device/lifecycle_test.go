@@ -13,9 +13,9 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 var errFull, errLocked = errors.New("no space left"), errors.New("locked")

@@ -6,8 +6,8 @@ import (
 	"tidemark"
 	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/record"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // listedWith gives the user a conversation with messages, and has the device list it.

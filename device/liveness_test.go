@@ -12,8 +12,8 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // radio is a network in virtual time that shows only whole frames.

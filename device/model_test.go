@@ -15,9 +15,9 @@ import (
 	"tidemark"
 	"tidemark/device/internal/record"
 	"tidemark/internal/planted"
-	"tidemark/internal/testbed/depth"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/must"
 )
 
 var (

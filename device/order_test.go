@@ -15,12 +15,12 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/gateway"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/messenger/gateway"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // little is the most bytes for which a user waits.

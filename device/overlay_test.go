@@ -13,8 +13,8 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // placeholder gets the SeqId 3 in a couple's conversation.

@@ -16,11 +16,11 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/gateway"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/messenger/gateway"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // These tests count what real devices and a real gateway exchange. They run in virtual time, so a sleep lets exactly

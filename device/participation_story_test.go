@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/device/internal/record"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 const group = "conv/a"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestPartsImportOnlyLowerParts(t *testing.T) {

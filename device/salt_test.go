@@ -9,10 +9,10 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/device/direct"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/device/internal/direct"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 func saltWorld(t *testing.T) (*cluster, *app) {

@@ -18,8 +18,8 @@ import (
 
 	"tidemark"
 	"tidemark/device/internal/record"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // script is a file of testdata/device, whose README describes it.

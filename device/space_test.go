@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"tidemark/device/internal/record"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 var spaceStories = map[string]func(*world){

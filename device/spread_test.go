@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestTheReadersOfAPostDoNotReportAtOnce(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"tidemark"
 	"tidemark/device"
 	"tidemark/device/boltstore"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // BenchmarkFirstScreen opens a file with 100 conversations offline, and reads the list and ten messages.

@@ -13,8 +13,8 @@ import (
 
 	"tidemark/device/internal/record"
 	"tidemark/device/internal/stream"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 var update = flag.Bool("update", false, "write the scripts of testdata/device from the stories")

@@ -10,8 +10,8 @@ import (
 	"tidemark/device/internal/index"
 	"tidemark/device/internal/link"
 	"tidemark/device/internal/record"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // This file adds tags and lifetimes to the model. It counts anew for each answer.

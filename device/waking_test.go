@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestADeviceWithNothingNewCatchesUpAtOnce(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/device/internal/record"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // world is a device, a model of the cluster, and the gateway and the network between them. It writes down each step

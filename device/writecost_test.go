@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 // listCounter counts the answers about participants, and the participants in them.

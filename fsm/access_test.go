@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 func accessBench(t *testing.T) *bench {

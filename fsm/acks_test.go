@@ -11,8 +11,8 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/must"
 	"tidemark/pebblestore"
+	"tidemark/testbed/must"
 )
 
 func TestAcksDoWhatSingleAcksDo(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // Only a refusal becomes a result, also if a caller has added to its text. Any other error stops the machine.

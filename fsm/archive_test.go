@@ -10,7 +10,7 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 const someObject = "01000000-0000-0000-0000-000000000000.1/3/7-1000-00000000000000ff"

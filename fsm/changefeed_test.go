@@ -13,8 +13,8 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 // listed is a change that the feed must show.

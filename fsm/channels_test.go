@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // newChannelBench has ann, bob and cy in a conversation without fan-out.

@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 func (b *bench) makeRoom() {

@@ -14,9 +14,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 const (

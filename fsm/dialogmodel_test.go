@@ -12,8 +12,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 var dialogSeeds = flag.Uint64("dialogs.seeds", 0, "how many random histories the models of dialogs run; 0 follows the depth")

@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // A committed entry that this build does not fully understand stops the machine. The error says

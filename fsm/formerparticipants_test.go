@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 // A command tells a bounded number of inboxes. The removal of a user whom it leaves out says so.

@@ -9,7 +9,7 @@ import (
 
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // The generated code accepts everything that the codec accepts, without unknown fields, and a decoded

@@ -12,8 +12,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore"
+	"tidemark/testbed/crashfs"
 )
 
 const storeDir = "store"

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // anImport returns an import of n messages from first on, one second apart.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 func benchAt(t testing.TB, level uint32) *bench {

@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
+	"tidemark/testbed/depth"
 )
 
 // Whatever an import claims, the commands after it stop no machine, every read is answered, the store stays sound, and

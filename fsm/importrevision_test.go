@@ -12,8 +12,8 @@ import (
 	"tidemark"
 	"tidemark/internal/exchange"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 const moved = "conv/1"

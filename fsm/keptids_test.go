@@ -14,7 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 const level17Fixture = "testdata/level-17.snapshot"

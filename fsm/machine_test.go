@@ -16,7 +16,7 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // stateMachine is a copy of raftnode.StateMachine, which this package must not import.

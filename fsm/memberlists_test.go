@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // newGroupBench has so many participants in the team.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // user returns one whose inbox the other commands use too.

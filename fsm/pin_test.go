@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // The state at a log index is the same on all replicas, whether its entry was applied alone or

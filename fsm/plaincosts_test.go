@@ -12,9 +12,9 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/must"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/must"
 )
 
 // A caller who uses no feature of the messenger pays for none, also while other timelines use them. One more allocation

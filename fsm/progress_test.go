@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // After a start, each of these commands reads rows of a thousand timelines from the disk. On a slow disk

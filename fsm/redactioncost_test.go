@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bare"
+	"tidemark/testbed/bare"
 )
 
 func redactionIn(id tidemark.TimelineID, seq tidemark.SeqID) []byte {

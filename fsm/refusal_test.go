@@ -16,7 +16,7 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // refusalCase is a command that lacks exactly one thing. The case proves that by a twin that has it and passes.

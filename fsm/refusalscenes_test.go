@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"tidemark"
-	"tidemark/internal/testbed/bare"
+	"tidemark/testbed/bare"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/access"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // recount makes the record of sceneRoom claim more or fewer participants. A million real ones would take minutes.

@@ -11,8 +11,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 // randomLog returns a log with many conflicts: it has few timelines, ids and readers.

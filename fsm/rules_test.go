@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // The rules at their limits. Each line is a promise to every existing log: the result of a command

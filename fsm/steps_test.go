@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // Below LevelCleanUp a deletion marks a limited number of references as gone, and Tidy marks the others. A trim stops

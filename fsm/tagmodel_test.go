@@ -14,9 +14,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bare"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
+	"tidemark/testbed/bare"
+	"tidemark/testbed/depth"
 )
 
 // tagWorld keeps a conversation as a plain list, and recounts it for each answer of the store.

@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bare"
+	"tidemark/testbed/bare"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 var mixedUsers = []tidemark.Principal{"ann", "bob", "cy"}

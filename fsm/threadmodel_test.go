@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 var threadUsers = []tidemark.Principal{"ann", "bob", "cy", "a-user-whose-name-is-hashed"}

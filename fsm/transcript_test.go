@@ -10,7 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // TestTranscripts runs the transcripts of testdata. Their directives:

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/access"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 func TestAnErasureRevokesCredentials(t *testing.T) {

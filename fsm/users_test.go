@@ -19,9 +19,9 @@ import (
 	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
-	"tidemark/internal/testbed/wait"
 	"tidemark/pebblestore"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/wait"
 )
 
 const (

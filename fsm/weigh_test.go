@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 // writesOf applies a command, and returns how many records it has written.

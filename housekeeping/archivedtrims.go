@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 )
 
 // archivedTrimmer does the trims of retention that need the archive. It is a job of its own, so retention never waits

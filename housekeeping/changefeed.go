@@ -6,7 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 )
 
 // feedTrimmer trims the change feed by its bounds; by age only while the clocks agree.

@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/archive"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/query"
 )
 

@@ -2,7 +2,7 @@
 // retention policies let go, trims the change feed, works off what deletions have left, builds indexes of older data,
 // and moves old entries to the archive.
 //
-// Each of these is a job of one runner (internal/jobs), and housekeeping.go lists them. An item that fails
+// Each of these is a job of one runner (housekeeping/jobs), and housekeeping.go lists them. An item that fails
 // holds up no other, except in the job dialog-index, which takes the timelines strictly in order.
 //
 // It decides nothing on a replica: it proposes commands, and every replica applies the same ones,

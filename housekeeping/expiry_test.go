@@ -13,7 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/erasure"
-	"tidemark/internal/jobs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/diskguard"

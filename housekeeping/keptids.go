@@ -5,7 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 )
 
 // keptIDStore is the part of a wholeStore that has the ids of removed messages.

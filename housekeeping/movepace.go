@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/query"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )

@@ -15,12 +15,12 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 // soleNode applies each command at once, at a time that the test sets.

@@ -6,7 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/query"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/jobs"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 )

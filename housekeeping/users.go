@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/erasure"
-	"tidemark/internal/jobs"
 )
 
 // userStore is the part of a wholeStore that has the erasures of users.

@@ -16,9 +16,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 // besideLimit is how long calls that must not wait for each other may take, on a machine that is busy.

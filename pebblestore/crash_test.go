@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/crashfs"
 )
 
 // crashes is a file system that loses power, as far as its clones are concerned,

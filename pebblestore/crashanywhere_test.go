@@ -11,8 +11,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 // TestCrashLeavesPrefix loses power at random moments, within flushes and

@@ -10,9 +10,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 // backUp reads snapshots of the store, one after the other, until stop is closed, and

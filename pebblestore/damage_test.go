@@ -19,10 +19,10 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/crashfs"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/depth"
 )
 
 // soundStore fills a store in a directory, with tables and a log, and returns what

@@ -9,7 +9,7 @@ import (
 )
 
 // The messenger's features use the database freely. The database reaches them only through the functions of this
-// file, and through their rows in tables.go. TestDatabaseNamesNoFeature in internal/repo/lint holds that direction.
+// file, and through their rows in tables.go. TestDatabaseNamesNoFeature in testbed/repo/lint holds that direction.
 //
 // The file is therefore the checklist of a new feature: go through it, and add a call wherever the feature has
 // something to do. The calls are plain, because their order matters and an append must not pay for a registry.

@@ -12,10 +12,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/engine"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 // TestMetamorphic does the same random operations under options that change how

@@ -10,9 +10,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 // cost is what a page counts against its budget, and messages how many it holds.

@@ -14,7 +14,7 @@ import (
 	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func commitNext(s *Store, write func(*Batch)) {

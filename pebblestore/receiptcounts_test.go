@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/must"
 	"tidemark/pebblestore"
+	"tidemark/testbed/must"
 )
 
 // audience is a conversation with one message, which its participants have stored.

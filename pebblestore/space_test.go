@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
+	"tidemark/testbed/depth"
 )
 
 // What is trimmed gives its space back to the file system after some rounds of trims, of a

@@ -20,9 +20,9 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/crashfs"
 )
 
 // TestReadersBesideWriterAndInstall reads all the time while messages are appended

@@ -10,9 +10,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 func raiseToSummaries(tb testing.TB, s *pebblestore.Store) { raiseTo(tb, s, pebblestore.SummaryLevel) }

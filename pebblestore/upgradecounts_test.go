@@ -7,8 +7,8 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/must"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/must"
 )
 
 // During a rolling upgrade the cluster stays at its old level, whose rules do not take an entry out of the count when an

@@ -14,7 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/testbed/crashfs"
 )
 
 // asFormat1 deletes from a closed store what format 1 did not have.

@@ -8,9 +8,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/storetest"
+	"tidemark/testbed/depth"
 )
 
 // Each timeline gets a second message after a start. The check at the end of the test finds a head that was stale.

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // beyondRaftsQueue is more than the 128 batches that the library queues for the state machine.

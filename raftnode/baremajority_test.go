@@ -10,9 +10,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 // secondFaults harm a fourth node, or its links, as the leader of five is lost. The other three still reach each

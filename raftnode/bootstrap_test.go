@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 // unstarted returns a cluster of n first members that have not started.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"tidemark/internal/diskbudget"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // The sleeps in this file pass virtual time.

@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // bothLogStores runs a test in a bubble on each log store.

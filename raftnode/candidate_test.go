@@ -6,8 +6,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/election"
+	"tidemark/testbed/bubble"
 )
 
 // A node that was alone for a long time has a leader soon after a majority returns. Its log is the

@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/clock"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // A node finds the server time of the last command in its log, even if other entries follow it.

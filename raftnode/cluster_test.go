@@ -12,8 +12,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 func TestClusterOrdersConcurrentProposals(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/commits"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // slowTimer is the CommitTimeout of a timedCluster.

@@ -3,11 +3,11 @@ package raftnode
 import (
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/standby"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 func TestACopyWithTheSameInodeIsACopy(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/diskbudget"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // A cluster has disk space as long as a majority has, without the members that do not answer.

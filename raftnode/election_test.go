@@ -14,10 +14,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 // patientCluster has very long timeouts, so that everything in a test happens because of what a

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // calm lets minutes of an idle cluster pass quickly.

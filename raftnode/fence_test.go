@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	"tidemark/raftnode/internal/standby"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 // The sleeps in this file pass virtual time.

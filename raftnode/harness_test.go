@@ -18,9 +18,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/wait"
 )
 
 // testTimeout is how long a test waits for anything that must happen.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // slowLink reads byte by byte while slow returns true, as from a slow link.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func TestVoterThatIsFarBehindCountsForNothing(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 // A node that waits for an answer of a leader that has just vanished sees the next leader at once.

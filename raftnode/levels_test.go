@@ -10,9 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 // A new leader whose two followers are silent for a moment must not propose a level at which both may stop.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // libraryRace matches a report in which hashicorp/raft replaces its record of a peer whose address has changed.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 // answerLinks delays the answers to questions, by the address of the node that answers.

@@ -5,7 +5,7 @@ package raftnode
 import (
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // withMovingMembers runs a test in which a member changes its address. See libraryrace_test.go.

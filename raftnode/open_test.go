@@ -11,9 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 func TestOpenRefusesAnotherNodesDirectory(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // move gives a stopped node another address.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // No membership change is decided on while Raft may still accept an earlier one whose caller has

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/go-metrics"
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // dispatchHooks run on the leader's main loop, after the next entry that it stores and passes to replication. The

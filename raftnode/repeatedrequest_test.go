@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // afterSnapshotLog calls stored when a follower has stored the first entries after an installed snapshot,

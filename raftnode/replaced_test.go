@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // slowCopyLog refuses the entries up to a term. It stands for a transfer that takes long.

@@ -15,11 +15,11 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/increment"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // named makes the state machine accept cluster ids from the start.

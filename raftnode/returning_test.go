@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // These tests are about a follower that returns after it was away.

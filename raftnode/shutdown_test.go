@@ -19,9 +19,9 @@ import (
 	"tidemark"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 func TestShutdownHandsLeadershipOver(t *testing.T) { bubble.Run(t, testShutdownHandsLeadershipOver) }

@@ -12,8 +12,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // The sleeps in this file pass virtual time.

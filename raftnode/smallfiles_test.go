@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	"tidemark/raftnode/internal/datadir"
 	"tidemark/raftnode/internal/standby"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 func damageFile(node *testNode, name string) {

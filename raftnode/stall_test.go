@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // refusingCluster has members that answer heartbeats and status calls, and refuse all entries.

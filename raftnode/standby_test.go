@@ -12,10 +12,10 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	"tidemark/raftnode/internal/standby"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 // The sleeps in this file pass virtual time.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 // enlist makes a node that waits to be added a voter, and waits until it has caught up.

@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 func TestTransferLeadership(t *testing.T) { bubble.Run(t, testTransferLeadership) }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/internal/raftlogger"
+	"tidemark/testbed/bubble"
 )
 
 // These tests show traps of the bare library that this package defends against. If one fails, a new

@@ -15,8 +15,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"tidemark/internal/failstop/progress"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/bubble"
 )
 
 // impatient makes one node of a cluster report a standstill quickly, and no other one.

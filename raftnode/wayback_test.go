@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 const (

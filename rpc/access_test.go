@@ -19,12 +19,12 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/rpctest"
 )
 
 // secureCluster is three nodes with certificates, and a client of their first admin.

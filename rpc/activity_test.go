@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 func TestOnlyMessagesAreActivity(t *testing.T) { bubble.Run(t, testOnlyMessagesAreActivity) }

@@ -10,8 +10,8 @@ import (
 
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/wait"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/wait"
 )
 
 // appendRoute sends an append, and returns the reason of its error, or "".

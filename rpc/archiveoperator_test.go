@@ -16,13 +16,13 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/housekeeping"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // operatedArchive is a secure cluster that has archived one run of each of its timelines, and has no policy any more.

@@ -10,8 +10,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/rpctest"
 )
 
 // BenchmarkAppend appends 256-byte messages to 1,000 timelines of a cluster of three in

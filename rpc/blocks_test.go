@@ -9,9 +9,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/wait"
 )
 
 func blocking(users ...tidemark.Principal) tidemark.BlockChange {

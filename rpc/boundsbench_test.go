@@ -9,7 +9,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/pebblestore"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // The long room has a hundred messages for each second.

@@ -11,12 +11,12 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // stampedRoom writes a conversation as a chat server does that has its own ids and times.

@@ -22,13 +22,13 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/rpctest"
 )
 
 // long is a name of n bytes that begins with name.

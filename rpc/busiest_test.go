@@ -19,10 +19,10 @@ import (
 	"tidemark/client"
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/multiplex/multiplexpb"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // loadsText returns "NAME READS/WRITES" for each load, by name.

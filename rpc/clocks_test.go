@@ -9,10 +9,10 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark/housekeeping"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // clocks are those of the nodes of a cluster.

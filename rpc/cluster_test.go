@@ -13,9 +13,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 func within(t *testing.T) context.Context {

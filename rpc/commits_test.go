@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // timedCluster returns a cluster in which a call takes virtual time only if it waits for a timer.

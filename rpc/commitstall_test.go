@@ -12,11 +12,11 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // faultyLogs holds, by node id, a func() error that runs before each write to the node's log.

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/protobuf/reflect/protorange"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // contentOf returns the places in a reply that have the word "secret", or any bytes but zeros, positions and the

@@ -8,8 +8,8 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestAPlainAppendReachesTheRecipientsOnEveryRoute(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/testbed/balancer"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/balancer"
+	"tidemark/testbed/bubble"
 )
 
 // These clients are plain gRPC, which connects again only if the node tells it to.

@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func (c *secureCluster) readersOf(id tidemark.TimelineID) (readers []string) {

@@ -5,7 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // shownMarks are what the calls show of a reader in conv/1.

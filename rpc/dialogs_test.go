@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bare"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bare"
+	"tidemark/testbed/bubble"
 )
 
 func TestDialogsShowOnlyWhatTheCallerMayRead(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestDrainedNodeSendsClientsAwayUntilItResumes(t *testing.T) {

@@ -11,11 +11,11 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 func saidBy(m client.Message) string {

@@ -16,10 +16,10 @@ import (
 	"tidemark/client"
 	"tidemark/housekeeping"
 	"tidemark/internal/erasure"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // startFailingErasures returns a cluster in which the job of bob fails after its search, as often as failures says.

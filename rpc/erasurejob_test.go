@@ -13,13 +13,13 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/housekeeping"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/erasure"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 const manyMessages = 640

@@ -14,10 +14,10 @@ import (
 
 	"tidemark"
 	"tidemark/housekeeping"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // feed is a Changes as a client sees it.

@@ -12,8 +12,8 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // A write at a node that knows no leader is served the moment that there is one: another

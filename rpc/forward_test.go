@@ -14,8 +14,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm/fsmpb"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // writes is one request of each method that a follower forwards.

@@ -18,8 +18,8 @@ import (
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // The tests below send frames by the generated code, as clients in other languages do.

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 func TestASyncGoesOnIfAFullDiskRefusesANewCursor(t *testing.T) {

@@ -3,7 +3,7 @@ package rpc
 import (
 	"context"
 
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )

@@ -24,9 +24,9 @@ import (
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/internal/testbed/wait"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/wait"
 )
 
 // fakeNode is a Node whose outcomes the test decides. It counts what it is asked.

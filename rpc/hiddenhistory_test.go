@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // hiddenHistoryProbes are the ways to ask for a message besides its SeqId. Each is answered, or finds no message.

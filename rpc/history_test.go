@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 var (

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func TestImportedMarksNeedAckAny(t *testing.T) {

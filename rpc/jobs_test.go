@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/wait"
 )
 
 // jobAt returns a job as a caller without any grant sees it at a follower.

@@ -19,11 +19,11 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 func manualPolicy(t *testing.T) string {

@@ -5,8 +5,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/longstop"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/longstop"
 )
 
 func TestALateTimerWithholdsOnlyItsMessage(t *testing.T) { bubble.Run(t, testALateTimerWithholds) }

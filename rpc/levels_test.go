@@ -9,11 +9,11 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/fsm"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // heldBack is a store whose cluster has at most a feature level.

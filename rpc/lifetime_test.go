@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func TestWhoSetsALifetime(t *testing.T) { bubble.Run(t, testWhoSetsALifetime) }

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
 

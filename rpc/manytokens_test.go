@@ -15,9 +15,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // A gateway sends the calls of all its users on one connection. More of them come at once than may wait for their

@@ -17,9 +17,9 @@ import (
 	"tidemark"
 	"tidemark/internal/overload"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 const smallBudget = 32 << 20

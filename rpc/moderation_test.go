@@ -8,7 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 var moderating = tidemark.Grant{Verbs: tidemark.VerbModerate, Scope: "conv/"}

@@ -16,10 +16,10 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // crowd is the number of members of conv/1. A post to them is heavy, and a batch of crowdPosts has too many deliveries.

@@ -13,9 +13,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/requests"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestEveryCallHasItsClass(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 // startMessenger is startSecure with the two grants of a messenger.

@@ -16,9 +16,9 @@ import (
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func locally(millis *uint64) *pb.Consistency {

@@ -5,9 +5,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bare"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bare"
+	"tidemark/testbed/bubble"
 )
 
 func (c *secureCluster) dismiss(id tidemark.TimelineID, users ...tidemark.Principal) {

@@ -9,10 +9,10 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // A certificate has its time of issue in whole seconds, as a token has.

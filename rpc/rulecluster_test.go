@@ -14,10 +14,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tidemark"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/lookout"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // ruleCluster makes the calls of callRules and partRules.

@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // need is one thing that a call needs: any of the verbs, in a place.

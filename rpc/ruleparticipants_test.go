@@ -12,11 +12,11 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // The conversations of callRules in which a caller may take part.

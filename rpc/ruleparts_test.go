@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // partRule is a callRule for a part of an answer. The call itself may need less, and then leaves the part out.

@@ -15,8 +15,8 @@ import (
 	"tidemark"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // laterSites ask for grants only while a stream runs, or after a wait for the archive. No row reaches them.

@@ -10,11 +10,11 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // readsWithoutAChoice always wait, although their requests have no consistency.

@@ -19,10 +19,10 @@ import (
 	"google.golang.org/grpc/reflection"
 
 	"tidemark"
+	"tidemark/housekeeping/jobs"
 	"tidemark/internal/api/multiplex/multiplexpb"
 	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/jobs"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/overload/retryafter"
 	"tidemark/internal/raftlog/cluster"

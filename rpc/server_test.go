@@ -26,9 +26,9 @@ import (
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/api/reasons"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // counted is the value of a counter.

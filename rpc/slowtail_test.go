@@ -4,10 +4,10 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 func TestStalledTailsHoldOneMessageEach(t *testing.T) { bubble.Run(t, testStalledTails) }

@@ -7,9 +7,9 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 func TestATailThatIsNotReadDelaysNoShutdown(t *testing.T) {

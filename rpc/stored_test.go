@@ -6,7 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // A node learns the devices of a user who is often asked for. The answers stay the same.

@@ -16,9 +16,9 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func tagged(tag uint64, change func(*pb.AppendRequest)) *pb.AppendStreamRequest {

@@ -15,8 +15,8 @@ import (
 	"tidemark/fsm"
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // Sync hands the store what it was asked, and renders what it answers.

@@ -8,10 +8,10 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bare"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bare"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/rpctest"
 )
 
 func TestTagsTellOnlyOfTheCallersParticipation(t *testing.T) {

@@ -15,10 +15,10 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // tail is a Tail as a client sees it: what each subscription got, by tag.

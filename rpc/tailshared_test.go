@@ -11,9 +11,9 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 func TestSharedMessagesAreThoseOfTheStore(t *testing.T) {

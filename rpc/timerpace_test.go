@@ -12,15 +12,15 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/housekeeping"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // fullQueue refuses the commands for "conv/full" while it is set.

@@ -11,10 +11,10 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 func TestTimersOnEveryRoute(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestSDKStreamsWaitForTheTokenSource(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 var onUsers = tidemark.Grant{Verbs: tidemark.UserVerbs, Scope: "user:"}

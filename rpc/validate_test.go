@@ -19,8 +19,8 @@ import (
 	"tidemark"
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/api/requests"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // call sends any request to the method that it belongs to.

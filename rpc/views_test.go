@@ -16,9 +16,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/planted"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/rpctest"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // Lists show only what their caller may read.

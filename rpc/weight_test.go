@@ -8,7 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // A channel has no recipients and no delivery lists, yet each recall reaches all its subscribers. The cluster fails the

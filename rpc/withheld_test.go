@@ -11,9 +11,9 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/housekeeping"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/longstop"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/longstop"
+	"tidemark/testbed/rpctest"
 )
 
 // lateCluster has been down for longer than the lifetime of conv/1, whose entries are a message, an edited message, its

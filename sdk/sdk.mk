@@ -9,7 +9,7 @@ SDKS ?= go java python node
 PACKAGED_SDKS = $(filter-out go,$(SDKS))
 
 # The gates compare each package with that of the latest release, whose files they take from the history of the clone.
-SDK_RELEASE := $(lastword $(shell sed -n '/^var Releases/,/^}/s/.*"\(.*\)",$$/\1/p' internal/repo/compat/releases.go))
+SDK_RELEASE := $(lastword $(shell sed -n '/^var Releases/,/^}/s/.*"\(.*\)",$$/\1/p' testbed/repo/compat/releases.go))
 SDK_RELEASED := $(SDK_BUILD)/released/$(SDK_RELEASE)
 
 $(SDK_RELEASED)/sdk: sdk/upgrade-steps.patch
@@ -28,14 +28,14 @@ include sdk/java/java.mk sdk/python/python.mk sdk/node/node.mk examples/channels
 # Python has a second driver, for asyncio.
 sdk_drivers = TEST_SDK_DRIVERS='$(addprefix $(SDK_BUILD)/$(1)/,$(patsubst python,python python-async,$(SDKS)))'
 SDK_BINARY = TEST_TIDEMARK_BINARY=$(abspath $(BIN))
-SDK_TEST = $(SDK_BINARY) TEST_RELEASED_TREE=$(abspath $(SDK_RELEASED)) TEST_STOCK_PROGRAMS='$(SDKS:%=$(STOCK)/%)' $(TEST) -tags sdk -count=1 -v -timeout 20m ./internal/e2e/sdk
+SDK_TEST = $(SDK_BINARY) TEST_RELEASED_TREE=$(abspath $(SDK_RELEASED)) TEST_STOCK_PROGRAMS='$(SDKS:%=$(STOCK)/%)' $(TEST) -tags sdk -count=1 -v -timeout 20m ./testbed/e2e/sdk
 # The JVM's optimizing compiler only slows down runs that are short. The benchmark needs it.
 QUICK_JVM := JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
 
 ##@ SDKs
 
 test-sdks: build $(PACKAGED_SDKS:%=sdk-%-check) sdk-gates ## lint, test and install the SDKs, and run the scenarios on them; SDKS="go java python node"
-	$(if $(PACKAGED_SDKS),$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) $(PACKAGED_SDKS:%=sdk-%-package))
+	$(if $(PACKAGED_SDKS),$(SDK_BINARY) go run ./testbed/e2e/sdk/withcluster $(MAKE) $(PACKAGED_SDKS:%=sdk-%-package))
 	@$(MAKE) --no-print-directory sdk-scenarios
 
 verify-sdks: $(PACKAGED_SDKS:%=sdk-%-lint) ## only lint the SDKs, check their types, and compare their generated code
@@ -53,13 +53,13 @@ bench-sdks: build $(SDKS:%=sdk-%-driver) ## compare the appends of each SDK with
 	$(call sdk_drivers,drivers) $(SDK_TEST) -run '^$$' -bench Appends -benchtime 1x $(BENCHFLAGS)
 
 sdk-go-driver:
-	go build -o $(SDK_BUILD)/drivers/go ./internal/e2e/sdk/godriver
+	go build -o $(SDK_BUILD)/drivers/go ./testbed/e2e/sdk/godriver
 
 # The name of the patched copy does not end in .go, or the go command would take its directory for a package.
 sdk-go-bug:
 	mkdir -p $(SDK_BUILD)/go-bug
-	patch -o $(SDK_BUILD)/go-bug/stream.patched client/stream.go internal/e2e/sdk/godriver/new-id.patch
+	patch -o $(SDK_BUILD)/go-bug/stream.patched client/stream.go testbed/e2e/sdk/godriver/new-id.patch
 	echo '{"Replace": {"client/stream.go": "$(SDK_BUILD)/go-bug/stream.patched"}}' > $(SDK_BUILD)/go-bug/overlay.json
-	go build -overlay $(SDK_BUILD)/go-bug/overlay.json -o $(SDK_BUILD)/bugs/go ./internal/e2e/sdk/godriver
+	go build -overlay $(SDK_BUILD)/go-bug/overlay.json -o $(SDK_BUILD)/bugs/go ./testbed/e2e/sdk/godriver
 
 include sdk/c/c.mk sdk/kotlin/kotlin.mk

@@ -7,7 +7,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 const (

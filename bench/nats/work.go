@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"syscall"
 	"time"
 
-	"tidemark/internal/testbed/child"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/child"
+	"tidemark/testbed/localcluster"
 )
 
 // Command describes a server to start.

@@ -11,7 +11,7 @@ import (
 	"github.com/redis/rueidis"
 
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 func key(n int) string { return "tl:" + strconv.Itoa(n) }

@@ -9,8 +9,8 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // ErrNotInstalled is returned by Prepare when a server is neither installed nor built from source

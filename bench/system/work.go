@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/testbed/imday"
+	"tidemark/testbed/imday"
 )
 
 // The sizes that all works share.

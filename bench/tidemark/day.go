@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"tidemark/bench/process"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // day measures the day of a messenger with so many users. `tidemark bench mixed` does it, so that anyone can repeat it

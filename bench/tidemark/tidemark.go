@@ -4,7 +4,7 @@ package tidemark
 
 import (
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // The ways.

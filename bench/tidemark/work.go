@@ -11,9 +11,9 @@ import (
 	words "tidemark"
 	"tidemark/bench/system"
 	"tidemark/client"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 func timeline(n int) words.TimelineID { return words.TimelineID("tl/" + strconv.Itoa(n)) }

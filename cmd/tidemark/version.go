@@ -8,7 +8,7 @@ import (
 )
 
 // versionFile has the version of the product. `make dist` and `make release` read the same file, and a test in
-// internal/repo/lint holds the SDKs, the chart and the manual to it.
+// testbed/repo/lint holds the SDKs, the chart and the manual to it.
 //
 //go:embed VERSION
 var versionFile string

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"tidemark/device"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // fill stores values that repeat their keys. Some take several pages.

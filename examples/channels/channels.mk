@@ -1,4 +1,4 @@
-# The programs on stock gRPC libraries, for internal/e2e/sdk. sdk/sdk.mk includes this file. They take their libraries
+# The programs on stock gRPC libraries, for testbed/e2e/sdk. sdk/sdk.mk includes this file. They take their libraries
 # from the builds of the SDKs, and none of the SDKs' own code. Each gets an executable in STOCK.
 
 STOCK := $(SDK_BUILD)/stock

@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/must"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/must"
+	"tidemark/testbed/wait"
 )
 
 func testSignOut(s site) {

@@ -6,7 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func testBot(s site) {

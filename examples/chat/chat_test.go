@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestBackend(t *testing.T) {

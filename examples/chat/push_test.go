@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func testSubscriptions(s site) {

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"tidemark/client"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // A cluster without certificates is seeded at each start.

@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func (s site) wantNotices(id string, want ...string) {

@@ -21,8 +21,8 @@ import (
 	"tidemark/client"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // site is a backend as a test calls it.

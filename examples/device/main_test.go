@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"tidemark/gateway"
-	"tidemark/rpc/rpctest"
+	"tidemark/messenger/gateway"
+	"tidemark/testbed/rpctest"
 )
 
 // The program runs twice on the same store, with the address of a gateway of the test.

@@ -157,13 +157,13 @@ const (
 	DeviceMergeLoses Bug = "device-merge-loses"
 )
 
-// HooksPositionEarly moves the position of a hook past events before the endpoint has answered (internal/hooks).
+// HooksPositionEarly moves the position of a hook past events before the endpoint has answered (messenger/hooks).
 const HooksPositionEarly Bug = "hooks-position-early"
 
 // OfHooks returns the bugs of the hook server. Only a run with hooks can find them.
 func OfHooks() []Bug { return []Bug{HooksPositionEarly} }
 
-// These are bugs of package internal/archive.
+// These are bugs of package housekeeping/archive.
 const (
 	// ArchivedUnverified replaces entries by a run without reading its object back.
 	ArchivedUnverified Bug = "archived-unverified"

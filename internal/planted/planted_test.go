@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"tidemark/internal/planted"
-	"tidemark/internal/testbed/testbin"
+	"tidemark/testbed/testbin"
 )
 
 // traces returns byte strings that a program with planted bugs contains: the name of the variable,

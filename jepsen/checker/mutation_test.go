@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/depth"
 	"tidemark/jepsen/history"
+	"tidemark/testbed/depth"
 )
 
 // A right history is right, whatever the seed.

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/wait"
 )
 
 func TestMatch(t *testing.T) {

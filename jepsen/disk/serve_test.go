@@ -14,8 +14,8 @@ import (
 
 	tm "tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/testbin"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/testbin"
 )
 
 // server is a node alone, whose data directory is on a disk.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/repo/gen/marked"
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
+	"tidemark/testbed/repo/gen/marked"
 )
 
 // Figures are the measurements of one run, with their origin.

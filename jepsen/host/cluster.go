@@ -20,8 +20,8 @@ import (
 
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/localcluster"
 	"tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/localcluster"
 )
 
 // Host is a Cluster with additional methods for the code that runs it.

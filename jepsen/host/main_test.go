@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/testbin"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/testbin"
+	"tidemark/testbed/wait"
 )
 
 // program is the tidemark under test. It is built once.

@@ -12,7 +12,7 @@ import (
 	"github.com/vishvananda/netns"
 	"golang.org/x/sys/unix"
 
-	"tidemark/internal/testbed/child"
+	"tidemark/testbed/child"
 )
 
 // newNamespace makes a network namespace without a name. The namespace lives as long as the handle

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // node implements Node: its identity and settings. Its processes are in process.go.

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"tidemark/internal/testbed/child"
+	"tidemark/testbed/child"
 )
 
 // process is one start of a node.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/vishvananda/netns"
 
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // relays is a network on loopback. A relay in front of each node, whose address the node

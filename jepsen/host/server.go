@@ -14,7 +14,7 @@ import (
 	"sync"
 	"syscall"
 
-	"tidemark/internal/testbed/child"
+	"tidemark/testbed/child"
 )
 
 // Server is a process beside the cluster, in a network of its own: a gateway, a hook server, or the receiver of a hook.

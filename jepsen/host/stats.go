@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 func (n *node) Stats(ctx context.Context) (Stats, error) {

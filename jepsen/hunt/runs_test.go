@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"tidemark/internal/planted"
-	"tidemark/internal/testbed/testbin"
 	"tidemark/jepsen/run"
+	"tidemark/testbed/testbin"
 )
 
 // The bugs that need no fault of a node are found quickly, so they are looked for here too.

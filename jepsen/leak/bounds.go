@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/checker"
+	"tidemark/testbed/plot"
 )
 
 // Usage is what a node held at one time. A number that could not be measured is 0.

@@ -5,7 +5,7 @@ package nemesis
 import (
 	"context"
 
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/jepsen/internal/archived"
 )
 

@@ -13,9 +13,9 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark/client"
-	"tidemark/internal/testbed/testbin"
 	"tidemark/jepsen/disk"
 	"tidemark/jepsen/host"
+	"tidemark/testbed/testbin"
 )
 
 // Each kind of file that is damaged is there in a node's data: a pattern that

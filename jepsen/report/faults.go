@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/history"
+	"tidemark/testbed/plot"
 )
 
 // faultRow is a fault, and the longest time without an append while it was in force.

@@ -5,8 +5,8 @@ import (
 	"os"
 	"time"
 
-	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/checker"
+	"tidemark/testbed/plot"
 )
 
 // Index is the content of a page about several runs.

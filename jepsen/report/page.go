@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/testbed/plot"
 )
 
 // Page is the content of a report.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/history"
+	"tidemark/testbed/plot"
 )
 
 // buckets is the largest number of intervals that time is divided into. No interval is shorter than

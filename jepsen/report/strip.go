@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/testbed/plot"
 	"tidemark/jepsen/history"
+	"tidemark/testbed/plot"
 )
 
 // namedRows is the largest number of nemeses that get a named row each.

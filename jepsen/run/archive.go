@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"tidemark/client"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/backup"
 	"tidemark/jepsen/checker"

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/wait"
 	"tidemark/jepsen/disk"
+	"tidemark/testbed/wait"
 )
 
 // In the environment of the test binary, these make it a harness that does a run in

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/testbin"
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
+	"tidemark/testbed/testbin"
 )
 
 // binary is the program that the nodes run, built for these tests.

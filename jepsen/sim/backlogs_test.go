@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 var backlogs = flag.Int("sim.backlogs", 0, "how many seeds to simulate of each kind of backlog; 0 follows the depth")

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/simnet"
+	"tidemark/testbed/simnet"
 )
 
 // While a third of Raft's calls are lost, doubled or late, writes are acknowledged

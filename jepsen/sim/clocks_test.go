@@ -13,9 +13,9 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/service"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 const (

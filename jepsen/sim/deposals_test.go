@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // The planted bugs commit-of-other-term and old-answer are found by these runs.

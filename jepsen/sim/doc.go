@@ -1,4 +1,4 @@
-// Package sim runs a cluster of nodes in one process and in virtual time. Package internal/node opens
+// Package sim runs a cluster of nodes in one process and in virtual time. Package node opens
 // and closes each, as in the binary: the service (rpc/service), housekeeping, raftnode with
 // hashicorp/raft and its Raft port, fsm, and pebblestore on a file system that forgets what was not
 // synced. Clients use the cluster, nemeses injure it, and the checkers of real runs judge the history.

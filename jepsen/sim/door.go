@@ -9,9 +9,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/node"
 	"tidemark/internal/raftlog/cluster"
 	"tidemark/jepsen/history"
+	"tidemark/node"
 	"tidemark/rpc"
 	"tidemark/rpc/service"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
+	"tidemark/testbed/bubble"
 )
 
 // The check of elections finds one that is begun although the leader lives and is heard, and no other.

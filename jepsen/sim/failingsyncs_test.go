@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // The faults that find the planted bug SettleLate do no harm without it.

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/node"
+	"tidemark/node"
 	"tidemark/raftnode"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
+	"tidemark/testbed/bubble"
 )
 
 var fullDisks = flag.Int("sim.fulldisks", 1, "how many seeds to simulate of disks that fill up")

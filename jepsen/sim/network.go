@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"tidemark/internal/testbed/simnet"
+	"tidemark/testbed/simnet"
 )
 
 type (

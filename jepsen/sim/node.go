@@ -10,8 +10,8 @@ import (
 	"syscall"
 
 	"tidemark"
-	"tidemark/internal/testbed/crashfs"
 	"tidemark/raftnode"
+	"tidemark/testbed/crashfs"
 )
 
 // segmentBytes are sizes of segments of a log, all so small that a run fills many of them.

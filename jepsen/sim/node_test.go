@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // withNode hands the test one of three nodes, which have served a write.

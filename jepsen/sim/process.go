@@ -19,12 +19,12 @@ import (
 	"tidemark/fsm"
 	"tidemark/housekeeping"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/node"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/node"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
 	"tidemark/rpc/service"
+	"tidemark/testbed/crashfs"
 )
 
 // process is one run of package node on a machine.

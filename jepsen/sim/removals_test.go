@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 // removalOptions leaves it to the nemesis when a store is flushed.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 var silences = flag.Int("sim.silences", 0, "how many seeds of each mix to judge by their silence; 0 follows the depth")

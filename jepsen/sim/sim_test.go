@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/history"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 var (

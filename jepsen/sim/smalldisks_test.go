@@ -14,9 +14,9 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/failstop/pause"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
 	"tidemark/rpc/service"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 var smallDiskSeeds = flag.Int("sim.smalldisks", 1, "how many seeds to simulate of small disks with a slow standby")

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // Each run checks the bound on the work of an entry. These runs fill entries up to it, while processes end.

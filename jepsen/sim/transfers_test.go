@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // A follower that falls behind the log needs one snapshot, however long it takes, while clients write.

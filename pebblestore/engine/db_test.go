@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // The tables of the tests.

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // TestFlushIsWhole: the database has all of what was committed together, or nothing, whatever is committed

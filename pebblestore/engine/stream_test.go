@@ -15,7 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // newStore opens a store with a key of 500 bytes, committed at an index.

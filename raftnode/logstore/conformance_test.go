@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 func TestAppendAndRestart(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // damage is one way to damage a file.

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // fakeService answers with the values of its fields.

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/internal/testbed/simnet"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/simnet"
 )
 
 // openDistant starts n1 and n2 with TLS, a round trip apart.

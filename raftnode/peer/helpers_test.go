@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/wait"
 )
 
 // memRegistry is a Registry that keeps nothing.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/must"
 )
 
 func TestAHeldPortSaysThatItsNodeIsStarting(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // TestFollowersMeet: two nodes that Raft never connects must know each other. Each can then

@@ -14,7 +14,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func TestListenRefusesWhatCannotWork(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func TestOnlyMembersAskQuestions(t *testing.T) { bubble.Run(t, testOnlyMembersAskQuestions) }

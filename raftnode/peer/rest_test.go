@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 func TestAFollowerThatKnowsEverythingRests(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // testTransport is a Transport that remembers what it refused.

@@ -3,7 +3,7 @@ package service
 import (
 	"context"
 
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/query"
 )
 

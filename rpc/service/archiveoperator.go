@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/overload/ratelog"
 	"tidemark/internal/query"

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/failstop/pause"
 	"tidemark/internal/failstop/progress"
-	"tidemark/internal/lookout"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 )

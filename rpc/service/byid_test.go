@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestIDsOfArchivedMessages(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"encoding/binary"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/query"
 )
 

@@ -8,9 +8,9 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func (o *outage) setLifetime(timeline string, seconds int) {

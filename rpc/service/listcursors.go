@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/query"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/erasure"
 	"tidemark/internal/query"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/auth/access"
-	"tidemark/internal/lookout"
 )
 
 // ReportBackup notes what has become of a backup. It returns the time of the cluster clock, or the zero time if the

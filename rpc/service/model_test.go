@@ -22,14 +22,14 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/fsm"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/rpctest"
 )
 
 var (

@@ -14,8 +14,8 @@ import (
 	"tidemark"
 	"tidemark/fsm"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/depth"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/depth"
 )
 
 // longMaxAge ends early in a pause of the length settling. Both sides have then trimmed before the next comparison.

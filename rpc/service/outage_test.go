@@ -14,16 +14,16 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"tidemark/fsm"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 const (

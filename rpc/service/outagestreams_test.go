@@ -15,10 +15,10 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // heartbeat is that of the default limits.

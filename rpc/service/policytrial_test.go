@@ -6,9 +6,9 @@ import (
 
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // The limit of bytes has it read the run of the first timeline. Meanwhile the second one grows too old.

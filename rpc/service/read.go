@@ -5,7 +5,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/rpc/service/internal/check"

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 )

@@ -6,7 +6,7 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/testbed/bubble"
 )
 
 // The archive has to move each entry, so each one must count for its pace. Retries and refusals make none.

@@ -11,9 +11,9 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/lookout"
 	"tidemark/internal/overload"
 	"tidemark/internal/overload/busiest"
 	"tidemark/internal/raftlog"

@@ -8,7 +8,7 @@ import (
 	"math/rand/v2"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
 	"tidemark/rpc/service/internal/check"

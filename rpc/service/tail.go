@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/overload"
 	"tidemark/internal/query"

@@ -7,9 +7,9 @@ import (
 
 	"tidemark"
 	"tidemark/fsm"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 // startChannel has one message in a conversation of u0 to u99, with collapsed threads and without fan-out.

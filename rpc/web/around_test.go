@@ -7,9 +7,9 @@ import (
 	"regexp"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 func TestAPageAroundAMessageLinksBothWays(t *testing.T) {

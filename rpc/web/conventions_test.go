@@ -15,8 +15,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/rpctest"
 )
 
 func TestHeadIsGetWithoutABody(t *testing.T) {

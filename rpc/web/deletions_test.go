@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestKeptDeletionsAreListed(t *testing.T) {

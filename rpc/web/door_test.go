@@ -20,9 +20,9 @@ import (
 	"tidemark"
 	"tidemark/internal/api/requests"
 	"tidemark/internal/overload"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 func reasonOf(err error) string {

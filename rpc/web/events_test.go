@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // The connection breaks after each message, and the client goes on at another node.

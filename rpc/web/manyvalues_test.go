@@ -9,9 +9,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark"
-	"tidemark/internal/testbed/depth"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/rpctest"
 )
 
 const farTooMany = 200_000

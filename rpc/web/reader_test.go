@@ -3,8 +3,8 @@ package web
 import (
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestRoutesShowWhatTheReaderMaySee(t *testing.T) {

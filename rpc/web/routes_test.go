@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"tidemark/docs"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 func TestAppendIsIdempotent(t *testing.T) { bubble.Run(t, testAppendIsIdempotent) }

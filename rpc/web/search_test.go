@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 )
 
 func TestANodeSaysWhereToSearch(t *testing.T) {

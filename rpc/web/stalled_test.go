@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // stalledClient takes the beginning of an event stream, and then reads nothing. A write that it holds up fails as soon

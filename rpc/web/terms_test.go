@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/wait"
 )
 
 func TestNoCacheStoresTimedText(t *testing.T) {

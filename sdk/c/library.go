@@ -15,7 +15,7 @@ import (
 	"time"
 	"unsafe"
 
-	"tidemark/internal/bridge"
+	"tidemark/sdk/c/internal/bridge"
 )
 
 var library bridge.Library

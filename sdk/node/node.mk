@@ -7,7 +7,7 @@ NODE_BUILT := sdk/node/dist/index.js
 .PHONY: test-node sdk-node-lint sdk-node-check sdk-node-gate sdk-node-package sdk-node-driver sdk-node-bug
 
 test-node: build sdk-node-check sdk-node-gate ## check the Node.js SDK, and run its package against a cluster; needs Node
-	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-node-package
+	$(SDK_BINARY) go run ./testbed/e2e/sdk/withcluster $(MAKE) sdk-node-package
 
 $(NODE_TOOLS): sdk/node/package-lock.json
 	cd sdk/node && npm ci --no-audit --no-fund --ignore-scripts --loglevel error

@@ -8,7 +8,7 @@ PYTHON_TOOLS := sdk/python/.venv/installed
 	sdk-python-driver sdk-python-bug
 
 test-python: build sdk-python-check sdk-python-gate ## check the Python SDK, and run its package against a cluster; needs Python
-	$(SDK_BINARY) go run ./internal/e2e/sdk/withcluster $(MAKE) sdk-python-package
+	$(SDK_BINARY) go run ./testbed/e2e/sdk/withcluster $(MAKE) sdk-python-package
 
 fix-python: $(PYTHON_TOOLS) ## format the Python SDK, and generate its code from the .proto files
 	cd sdk/python && scripts/generate.sh src && .venv/bin/ruff format --quiet

@@ -11,12 +11,12 @@ type target struct {
 // Each target gets an equal share of the sample.
 var targets = []target{
 	{
-		dir: "gateway",
+		dir: "messenger/gateway",
 		files: []string{
 			"access.go", "blocks.go", "credentials.go", "doubts.go", "guard.go", "open.go", "participants.go",
 			"permits.go", "receipts.go", "signals.go", "subscribe.go", "trail.go",
 		},
-		suites: []string{"gateway"},
+		suites: []string{"messenger/gateway"},
 	},
 	{
 		dir: "rpc/service",
@@ -24,7 +24,7 @@ var targets = []target{
 			"access.go", "authorize.go", "blocks.go", "endusers.go", "participants.go", "rules.go", "sessions.go",
 			"visible.go", "withholding.go",
 		},
-		suites: []string{"rpc/service", "rpc", "gateway"},
+		suites: []string{"rpc/service", "rpc", "messenger/gateway"},
 	},
 	{
 		dir: "fsm",

@@ -8,7 +8,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/exchange/verify"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // compare reads everything back from each node with each consistency.

@@ -13,7 +13,7 @@ import (
 	"tidemark/client"
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/verify"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // config says what to show.

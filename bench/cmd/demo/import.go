@@ -10,7 +10,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/exchange"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // importAndKill imports the input, and kills the leader once a part of it is acknowledged. It

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"tidemark/bench/internal/suite"
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"tidemark/bench/internal/suite"
 	"tidemark/client"
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/load"
 )
 
 const (

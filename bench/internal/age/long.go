@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tidemark/bench/internal/suite"
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/load"
 )
 
 // slowest notes the slowest call of each second. It is safe for concurrent use.

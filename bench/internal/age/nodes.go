@@ -10,7 +10,7 @@ import (
 
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/process"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // This file asks the nodes about themselves.

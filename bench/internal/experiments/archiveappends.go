@@ -14,9 +14,9 @@ import (
 	"tidemark"
 	"tidemark/bench/internal/suite"
 	"tidemark/client"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/load"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
 )
 
 const (

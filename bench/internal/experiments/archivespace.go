@@ -11,7 +11,7 @@ import (
 	"tidemark"
 	"tidemark/bench/internal/suite"
 	"tidemark/client"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 const (

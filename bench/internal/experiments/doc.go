@@ -2,7 +2,7 @@
 // suite.Group.
 package experiments
 
-import "tidemark/internal/testbed/plot"
+import "tidemark/testbed/plot"
 
 const (
 	// chatSample is relative to the root of the repository.

@@ -19,11 +19,11 @@ import (
 
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/process"
-	"tidemark/internal/hooks/signature"
-	"tidemark/internal/testbed/child"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/measure"
+	"tidemark/messenger/hooks/signature"
+	"tidemark/testbed/child"
+	"tidemark/testbed/load"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // Full load is so many callers, with messages to so many timelines.

@@ -11,8 +11,8 @@ import (
 	"tidemark/bench/internal/zones"
 	"tidemark/bench/postgres"
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/imday"
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/imday"
+	"tidemark/testbed/load"
 )
 
 // mixParts begin at 1 caller, because full load hides every wait for a timer and every fixed cost. The last part is a

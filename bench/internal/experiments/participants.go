@@ -16,8 +16,8 @@ import (
 	"tidemark"
 	"tidemark/bench/internal/suite"
 	"tidemark/client"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 const (

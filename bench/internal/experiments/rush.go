@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"tidemark/bench/internal/suite"
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/load"
 )
 
 // Rush measures a whole messenger, from one user's device to another's.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"tidemark/bench/internal/suite"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 func (c *commands) standby() suite.Experiment {

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"tidemark/bench/internal/suite"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // commands has the flags of the experiments whose load is a command of "tidemark bench".

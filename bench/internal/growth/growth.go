@@ -13,8 +13,8 @@ import (
 
 	"tidemark"
 	"tidemark/bench/internal/suite"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/load"
+	"tidemark/testbed/plot"
 )
 
 const (

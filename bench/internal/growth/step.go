@@ -11,9 +11,9 @@ import (
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/process"
 	"tidemark/client"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // step is a turn at one size.

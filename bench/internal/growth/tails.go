@@ -7,7 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 // tailed is the i-th timeline that a tail follows.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tidemark/bench/internal/suite"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // This file times operations on whole nodes.

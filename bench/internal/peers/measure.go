@@ -9,7 +9,7 @@ import (
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/process"
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/load"
 )
 
 // giveUp is how late the calls of an open loop may be before a system has fallen behind.

@@ -14,8 +14,8 @@ import (
 
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/load"
-	testbed "tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	testbed "tidemark/testbed/measure"
 )
 
 // fake is a system that answers a call in 10 ms, and catches up in a second. It notes what happens to it.

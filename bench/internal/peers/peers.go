@@ -17,7 +17,7 @@ import (
 	"tidemark/bench/redis"
 	"tidemark/bench/system"
 	"tidemark/bench/tidemark"
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/load"
 )
 
 // others returns the systems beside Tidemark, whose nodes the runner starts.

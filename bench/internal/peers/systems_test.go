@@ -14,9 +14,9 @@ import (
 	"tidemark/bench/nats"
 	"tidemark/bench/system"
 	"tidemark/bench/tidemark"
-	"tidemark/internal/testbed/depth"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/load"
+	"tidemark/testbed/localcluster"
 )
 
 // smokeTimeout bounds one system.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"tidemark/bench/process"
-	"tidemark/internal/recipe"
+	"tidemark/testbed/recipe"
 )
 
 // The names of the builds.

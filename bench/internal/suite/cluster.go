@@ -13,10 +13,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/measure"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // Patience bounds a call, a start and a stop. A stall is a result, and must not end the run.

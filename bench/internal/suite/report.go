@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/repo/gen/marked"
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
+	"tidemark/testbed/repo/gen/marked"
 )
 
 // The folder of an experiment looks like docs: a page, and beside it a directory with charts and results.

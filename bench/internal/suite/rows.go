@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
 )
 
 // Table has a row for each variant and a column for each figure. It leaves out rows and columns that are empty.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"tidemark/bench/system"
-	"tidemark/internal/testbed/child"
+	"tidemark/testbed/child"
 )
 
 // Runner runs experiments.

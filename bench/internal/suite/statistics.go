@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
 )
 
 // spread is the median, the least and the greatest of some values.

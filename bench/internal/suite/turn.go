@@ -15,9 +15,9 @@ import (
 	"tidemark/bench/system"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // Turn is a running cluster, and what a load records on it. It is not safe for concurrent use.

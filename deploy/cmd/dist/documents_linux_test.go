@@ -15,7 +15,7 @@ import (
 func TestPackageHasItsDocuments(t *testing.T) {
 	r := open(t, repository)
 	binary := filepath.Join(t.TempDir(), "tidemark")
-	run(t, exec.Command("go", "run", "-C", repository, "./internal/recipe/build", "-o", binary))
+	run(t, exec.Command("go", "run", "-C", repository, "./testbed/recipe/build", "-o", binary))
 	installed := must(r.installed(binary))
 	named := regexp.MustCompile(`[ (](docs/[a-z/-]+\.md)`).FindAllSubmatch(must(os.ReadFile(binary)), -1)
 	if !slices.ContainsFunc(named, func(page [][]byte) bool { return bytes.Count(page[1], []byte("/")) > 1 }) {

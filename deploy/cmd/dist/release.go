@@ -75,7 +75,7 @@ func (r *release) build(binary string, p platform) error {
 	if err != nil {
 		return err
 	}
-	_, err = r.run([]string{"GOOS=", "GOARCH="}, "go", "run", "./internal/recipe/build",
+	_, err = r.run([]string{"GOOS=", "GOARCH="}, "go", "run", "./testbed/recipe/build",
 		"-os", p.os(), "-arch", p.arch(), "-commit", r.commit, "-o", binary)
 	return err
 }

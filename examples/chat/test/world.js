@@ -18,7 +18,7 @@ export const inRepository = (path) => fileURLToPath(new URL("../../../" + path, 
 /** The path of the tidemark program. */
 export const binary = process.env.TEST_TIDEMARK_BINARY ?? inRepository("bin/tidemark");
 
-/** Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. */
+/** Owns a block of 100 ports by listening on its first one, as testbed/localcluster does. */
 export async function ownPorts() {
   for (;;) {
     const first = 20000 + 100 * Math.floor(Math.random() * 120);

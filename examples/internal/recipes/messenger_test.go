@@ -16,10 +16,10 @@ import (
 	"tidemark/examples/chat"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // messenger is a secure cluster with the token settings and the grants of docs/start/messenger.md.

@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 func TestOffersHaveALowPriorityAndStayOutOfTheInbox(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"testing/iotest"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 func TestStreamAnswerStoresTheTextSoFar(t *testing.T) {

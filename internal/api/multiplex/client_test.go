@@ -14,8 +14,8 @@ import (
 
 	"tidemark/internal/api/forwarding"
 	"tidemark/internal/api/multiplex/multiplexpb"
-	"tidemark/internal/testbed/wait"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/wait"
 )
 
 // heldNode serves streams that it never ends by itself.

@@ -1,4 +1,4 @@
-// Package relay turns what the SDK returns into what a device gets. Gateways and device/direct share it.
+// Package relay turns what the SDK returns into what a device gets. Gateways and device/internal/direct share it.
 package relay
 
 import (

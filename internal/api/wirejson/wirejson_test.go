@@ -14,8 +14,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tidemark/internal/testbed/depth"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/depth"
 )
 
 func byProtojson(m proto.Message) ([]byte, error) {

@@ -31,8 +31,8 @@ import (
 	"tidemark"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/depth"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/must"
 )
 
 var (

@@ -8,7 +8,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestClaimsChooseThePrincipalAndWhoGetsIn(t *testing.T) {

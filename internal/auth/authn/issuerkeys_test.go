@@ -16,7 +16,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // issuer publishes keys at /keys, and a discovery document for the issuer /tenant/.

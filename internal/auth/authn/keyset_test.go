@@ -17,7 +17,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // jwksWith returns a set with one key, after the changes of its fields; nil removes one.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // signText signs claims in the order of their text.

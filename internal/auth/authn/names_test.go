@@ -7,7 +7,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"tidemark"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestNoUserChoosesTheNameOfAnOperator(t *testing.T) {

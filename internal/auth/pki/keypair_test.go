@@ -15,7 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func saved(t *testing.T, parts ...[]byte) string {

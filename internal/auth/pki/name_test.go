@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestOnlyNodesGetTheNameOfTheNodes(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func newAuthority(tb testing.TB, cluster string) *Authority {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // authorityInUTF8 returns an authority whose name is a UTF8String, as OpenSSL writes it.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestSignaturesOfEachKindOfKey(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func write(t *testing.T, name string, content []byte) {

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestSpaceCountsInFragments(t *testing.T) {

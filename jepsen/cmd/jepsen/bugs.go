@@ -17,9 +17,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/internal/planted"
-	"tidemark/internal/recipe"
 	"tidemark/jepsen/hunt"
 	"tidemark/jepsen/run"
+	"tidemark/testbed/recipe"
 )
 
 func bugsCommand() *cobra.Command {

@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"tidemark/internal/repo/compat"
 	"tidemark/jepsen/host"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/run"
+	"tidemark/testbed/repo/compat"
 )
 
 // oldest is the oldest version whose nodes work together with those of the tree: the latest release.

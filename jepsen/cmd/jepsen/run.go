@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"tidemark/internal/recipe"
 	"tidemark/jepsen/run"
+	"tidemark/testbed/recipe"
 )
 
 func runCommand() *cobra.Command {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"tidemark/internal/archive/bucket"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/jepsen/backup"
 )
 

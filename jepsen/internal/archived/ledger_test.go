@@ -8,7 +8,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/jepsen/backup"
 )
 

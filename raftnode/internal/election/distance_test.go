@@ -9,10 +9,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 // distantVoter answers for its clock after a round trip.

@@ -12,10 +12,10 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/wait"
 	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/wait"
 )
 
 // follower is all of node n1 but its Elections. It knows no leader until the test names one, whom it then hears.

@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/internal/raftlog"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 // weighFake reads a command such as "news:9000" or "news:1+500": its conversation, its weight and its joins.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/bubble"
 )
 
 const patience = time.Second

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/must"
 	"tidemark/raftnode/peer"
+	"tidemark/testbed/must"
 )
 
 const level20Fixture = "testdata/level-20"

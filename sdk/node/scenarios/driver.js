@@ -1,4 +1,4 @@
-// Puts the SDK behind the line protocol of the scenarios in internal/e2e/sdk.
+// Puts the SDK behind the line protocol of the scenarios in testbed/e2e/sdk.
 
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";

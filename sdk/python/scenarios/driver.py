@@ -1,4 +1,4 @@
-"""Puts the SDK behind the line protocol of the scenarios in internal/e2e/sdk. With `async` it uses AsyncClient."""
+"""Puts the SDK behind the line protocol of the scenarios in testbed/e2e/sdk. With `async` it uses AsyncClient."""
 
 import asyncio
 import base64

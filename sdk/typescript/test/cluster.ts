@@ -29,7 +29,7 @@ async function listen(port: number): Promise<Server | undefined> {
 }
 
 /**
- * Owns a block of 100 ports by listening on its first one, as internal/testbed/localcluster does. The others must be
+ * Owns a block of 100 ports by listening on its first one, as testbed/localcluster does. The others must be
  * free too: a program may not know the blocks, and servers may outlive the block's last owner.
  */
 async function ownPorts(): Promise<number> {

@@ -12,8 +12,8 @@ import (
 	"tidemark/cmd/tidemark/internal/audit"
 	"tidemark/internal/raftlog"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
+	"tidemark/testbed/rpctest"
 )
 
 func within(t *testing.T) context.Context {

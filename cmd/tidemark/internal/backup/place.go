@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive/bucket"
 )
 
 // ErrEmpty is returned for a folder or a pattern without any backup.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive/bucket"
 )
 
 // Upload is a backup on its way into a bucket. No object exists before Commit. Call either Commit or Abort, once.

@@ -8,8 +8,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/imday"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/imday"
+	"tidemark/testbed/measure"
 )
 
 // AckConfig says how to measure acknowledgements.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 // How messages are appended.

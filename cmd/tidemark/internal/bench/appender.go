@@ -13,8 +13,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/measure"
 )
 
 // appender makes the calls of a run. Every message has a new id.

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"tidemark/internal/testbed/measure"
 	"tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/measure"
 )
 
 // http returns a call that posts JSON to the leader, and decodes the answer.

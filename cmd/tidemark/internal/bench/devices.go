@@ -18,13 +18,13 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/gateway"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/measure"
+	"tidemark/messenger/gateway"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // DevicesConfig says how to measure a gateway.

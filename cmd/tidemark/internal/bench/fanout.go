@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // FanOutConfig says how to measure fan-outs.

@@ -18,8 +18,8 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/load"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
 )
 
 // Fleet is many devices of one gateway. Each follows its user's inbox, and comes again as it is told to. Its exported

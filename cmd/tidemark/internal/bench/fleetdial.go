@@ -8,7 +8,7 @@ import (
 
 	"github.com/gobwas/ws"
 
-	"tidemark/gateway"
+	"tidemark/messenger/gateway"
 )
 
 // attempt is a WebSocket that is ready to connect: it has computed the first bytes that it will send. With TLS they

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // stopTimeout is more than a node takes to stop in order.

@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/imday"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/imday"
+	"tidemark/testbed/measure"
 )
 
 // messenger does the operations of a day through the SDK, as the servers of an instant messenger

@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"tidemark"
-	"tidemark/internal/testbed/imday"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/imday"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // MixedConfig says how to measure the day of an instant messenger, which package imday simulates.

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 // The modes of a read.

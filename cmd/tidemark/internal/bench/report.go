@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // Report is what a benchmark found. As JSON it has everything.

@@ -17,11 +17,11 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/messenger/search"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/rpc/web"
-	"tidemark/search"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // SearchConfig says what Search measures. Its Rate is that of the appends, and its Callers make the queries.

@@ -7,8 +7,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/imday"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/imday"
+	"tidemark/testbed/measure"
 )
 
 // SyncConfig says how to measure the Sync calls of devices that were offline.

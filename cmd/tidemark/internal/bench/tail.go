@@ -13,8 +13,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // TailConfig says how to measure tails.

@@ -10,12 +10,12 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/wait"
 	"tidemark/pebblestore"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 // archiveShell is the shell of a node that has an archive.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/wait"
 )
 
 // archiving starts a node, and returns when it has archived three of five messages.

@@ -8,7 +8,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/wait"
 )
 
 // withLostObject has ann write three messages each to conv/1 and conv/2, with references in inbox/bob. It loses the

@@ -13,11 +13,11 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/archive/bucket"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/raftlog"
 	"tidemark/raftnode/increment"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // mockS3 is a store on loopback, with the flags that reach it.

@@ -15,7 +15,7 @@ import (
 
 	"tidemark/raftnode/increment"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // backupRun is the outcome of a command.

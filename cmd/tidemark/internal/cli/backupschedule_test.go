@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // scheduleOnDisk is a daily full backup of one node, kept for three days.

@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/rpc/rpctest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
+	"tidemark/testbed/rpctest"
 )
 
 func (r backupRun) wantWarning(t *testing.T, names ...string) backupRun {

@@ -15,7 +15,7 @@ import (
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/hooks/signature"
+	"tidemark/messenger/hooks/signature"
 )
 
 func fileWith(t *testing.T, text string) string {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/hooks/signature"
+	"tidemark/messenger/hooks/signature"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // A command that reports on the cluster never succeeds with the old state of one node.

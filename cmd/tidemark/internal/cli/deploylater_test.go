@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 const liveDeployment = `cluster: chat

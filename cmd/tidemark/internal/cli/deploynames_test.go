@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 const nodesName = "nodes.chat.tidemark.internal"

@@ -14,8 +14,8 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/deployment"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/hooks/signature"
-	"tidemark/internal/testbed/must"
+	"tidemark/messenger/hooks/signature"
+	"tidemark/testbed/must"
 )
 
 const sampleDeployment = `cluster: chat

@@ -17,7 +17,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // ends has the value below the range of a flag, both ends of the range, and the value above it.

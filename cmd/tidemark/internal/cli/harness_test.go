@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // year is a lifetime of certificates.

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/health"
 	"google.golang.org/grpc/health/grpc_health_v1"
 
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 func TestHealthAsksTheEndpointsOfItsCommandLine(t *testing.T) {

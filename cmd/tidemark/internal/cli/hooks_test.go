@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/hooks/signature"
+	"tidemark/messenger/hooks/signature"
 )
 
 var hooksRanges = map[string]ends{

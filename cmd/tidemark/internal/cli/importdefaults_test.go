@@ -10,8 +10,8 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/depth"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/depth"
+	"tidemark/testbed/must"
 )
 
 var (

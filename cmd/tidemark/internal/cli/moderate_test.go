@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"tidemark/internal/auth/pki"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 func TestAModeratorTakesDownAndNothingElse(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/testbed/must"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
+	"tidemark/testbed/must"
 )
 
 func TestCheckNamesAnUnfinishedRecovery(t *testing.T) {

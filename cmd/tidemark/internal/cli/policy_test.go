@@ -11,8 +11,8 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/api/reasons"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/must"
 )
 
 func TestAPolicySaysWhatItMeans(t *testing.T) {

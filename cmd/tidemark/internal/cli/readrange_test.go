@@ -10,7 +10,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 var seqOfRow = regexp.MustCompile(`(?m)^\d+`)

@@ -6,8 +6,8 @@ import (
 
 	"tidemark/fsm"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	"tidemark/rpc/service"
+	"tidemark/testbed/rpctest"
 )
 
 func TestReviseChangesWhatItNames(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"tidemark/cmd/tidemark/internal/cli/kit/kittest"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // Each file gives the result of the clean one, or an error that names the cause.

@@ -10,7 +10,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/selftest"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 var selftestRanges = []commandRange{

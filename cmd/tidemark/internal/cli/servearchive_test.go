@@ -17,8 +17,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/archive/bucket/buckettest"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/housekeeping/archive/bucket/buckettest"
+	"tidemark/testbed/localcluster"
 )
 
 // aloneNode is a cluster of one node that `tidemark serve` runs in this process.

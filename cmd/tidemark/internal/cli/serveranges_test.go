@@ -14,7 +14,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 var serveRanges = map[string]ends{

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 func TestTopSortsAndSaysWhatIsMissing(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // A second write no longer knows what the first has changed, so the script compares with what is installed.

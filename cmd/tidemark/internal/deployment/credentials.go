@@ -15,7 +15,7 @@ import (
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/files/durable"
 	"tidemark/internal/files/textfile"
-	"tidemark/internal/hooks/signature"
+	"tidemark/messenger/hooks/signature"
 )
 
 const authorityLifetime = 10 * 365 * 24 * time.Hour

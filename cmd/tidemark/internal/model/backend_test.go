@@ -11,9 +11,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/hook"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
+	"tidemark/testbed/bubble"
 )
 
 // backend is the endpoint of a hook, and runs the hook's servers.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/hook"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 )
 
 // These steps take a room across smallRoom, while a user has it open, and post to channels.

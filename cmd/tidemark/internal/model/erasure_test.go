@@ -14,8 +14,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"tidemark/client"
-	"tidemark/internal/archive/bucket"
-	"tidemark/internal/node"
+	"tidemark/housekeeping/archive/bucket"
+	"tidemark/node"
 )
 
 // eraseNow erases at once, as the manual says, and searches every file and object for texts that were removed.

@@ -3,7 +3,7 @@ package model
 import (
 	"time"
 
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 )
 
 // These steps change nothing in the reference.

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"sync"
 
-	"tidemark/gateway"
-	"tidemark/internal/testbed/bubble"
+	"tidemark/messenger/gateway"
+	"tidemark/testbed/bubble"
 )
 
 // gatewayServer runs a gateway of the live cluster. It keeps its address.

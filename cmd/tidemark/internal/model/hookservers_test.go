@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"tidemark/client"
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/signature"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/signature"
 )
 
 type hookServer struct {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/depth"
 )
 
 var (

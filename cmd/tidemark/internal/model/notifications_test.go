@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/hook"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 )
 
 // notification is a message on a user's lock screen.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/wait"
 )
 
 // These are the steps by which an operator removes data.

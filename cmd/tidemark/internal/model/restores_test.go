@@ -10,7 +10,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/backup"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	pb "tidemark/rpc/tidemarkv1"
 )
 

@@ -14,16 +14,16 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/node"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/crashfs"
+	"tidemark/node"
 	"tidemark/pebblestore"
 	"tidemark/pebblestore/engine"
 	"tidemark/raftnode"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/crashfs"
+	"tidemark/testbed/rpctest"
 )
 
 // logSegmentBytes is small, because a judge reads all files.

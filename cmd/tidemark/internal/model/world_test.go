@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/archive/bucket"
-	"tidemark/internal/archive/bucket/buckettest"
+	"tidemark/housekeeping/archive/bucket"
+	"tidemark/housekeeping/archive/bucket/buckettest"
 )
 
 // All times are virtual. They are short, because idle servers cost CPU time too.

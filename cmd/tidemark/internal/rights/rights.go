@@ -9,8 +9,8 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/selftest"
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/hook"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 )
 
 // The names of the sets. A frontend calls the cluster in its users' names. A backend's users write through gateways.

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
 )
 
 // patience is how long an append may wait before it counts as failing.

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
 )
 
 //go:embed page.html

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
 )
 
 // Verdict is the outcome of a run.

@@ -18,10 +18,10 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/housekeeping"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // trial is a run on a cluster in virtual time.

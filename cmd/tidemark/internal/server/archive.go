@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket"
 )
 
 // Archive says where old messages go.

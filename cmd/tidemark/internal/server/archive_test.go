@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/query"
 )
 

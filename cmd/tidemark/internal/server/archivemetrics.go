@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/query"
 )
 

@@ -3,7 +3,7 @@ package server
 import (
 	"fmt"
 
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/query"
 	"tidemark/pebblestore"
 )

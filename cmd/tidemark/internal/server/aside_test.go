@@ -19,10 +19,10 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/internal/node"
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/must"
+	"tidemark/node"
 	"tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/must"
 )
 
 // lonely is a node that is a cluster of its own. The test sets the free space of its disk.

@@ -9,9 +9,9 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/gateway"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/hooks/signature"
+	"tidemark/messenger/gateway"
+	"tidemark/messenger/hooks/signature"
 )
 
 // The values of --before-append-fallback.

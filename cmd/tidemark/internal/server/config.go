@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"tidemark/cmd/tidemark/internal/console"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/console"
 	"tidemark/housekeeping"
-	"tidemark/internal/archive"
-	"tidemark/internal/node"
+	"tidemark/housekeeping/archive"
 	"tidemark/internal/overload"
+	"tidemark/node"
 )
 
 // Config holds the settings of a node. Start from DefaultConfig.

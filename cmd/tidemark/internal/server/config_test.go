@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/node"
+	"tidemark/node"
 )
 
 func validConfig() Config {

@@ -9,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // The status stays 200: reads, and the trims that free space, must still reach the node.

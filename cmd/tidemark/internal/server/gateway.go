@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/gateway"
 	"tidemark/internal/auth/reload"
+	"tidemark/messenger/gateway"
 )
 
 // GatewayConfig holds the settings of a gateway. Start from DefaultGatewayConfig.

@@ -20,8 +20,8 @@ import (
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/node"
-	"tidemark/internal/testbed/must"
+	"tidemark/node"
+	"tidemark/testbed/must"
 )
 
 func TestANodeWithAnExpiredCertificateIsNotReady(t *testing.T) {

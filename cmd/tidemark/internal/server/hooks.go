@@ -12,8 +12,8 @@ import (
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/reload"
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/signature"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/signature"
 )
 
 // HooksConfig holds the settings of a hook server. Start from DefaultHooksConfig.

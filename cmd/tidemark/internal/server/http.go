@@ -13,9 +13,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"tidemark/cmd/tidemark/internal/console"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/console"
 )
 
 // httpPort is the port for operators and for the HTTP API. It is open as long as the process runs, even while

@@ -8,11 +8,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"tidemark"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/lookout"
-	"tidemark/internal/node"
+	"tidemark/node"
 	"tidemark/raftnode"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
-	"tidemark/internal/archive"
-	"tidemark/internal/node"
+	"tidemark/housekeeping/archive"
+	"tidemark/node"
 	"tidemark/pebblestore"
 )
 

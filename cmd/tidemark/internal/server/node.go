@@ -8,8 +8,8 @@ import (
 	"sync"
 
 	"tidemark/housekeeping"
-	"tidemark/internal/node"
 	"tidemark/internal/overload"
+	"tidemark/node"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"
 	"tidemark/rpc"

@@ -15,7 +15,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/fsm"
-	"tidemark/internal/node"
+	"tidemark/node"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 	"tidemark/raftnode/logstore"

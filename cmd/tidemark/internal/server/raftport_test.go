@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"tidemark"
-	"tidemark/internal/node"
-	"tidemark/internal/testbed/must"
+	"tidemark/node"
 	"tidemark/raftnode"
+	"tidemark/testbed/must"
 )
 
 // A promotion takes a member for dead if its Raft port accepts no connection.

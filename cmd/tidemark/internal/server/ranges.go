@@ -7,8 +7,8 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/gateway"
 	"tidemark/internal/auth/authn"
+	"tidemark/messenger/gateway"
 )
 
 // A value beyond one of these limits acts as the limit itself, unless no server could run with it.

@@ -11,7 +11,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 // A node that waits to be added does not know whether the damaged node is still a member.

@@ -16,9 +16,9 @@ import (
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/fsm"
 	"tidemark/internal/auth/access"
-	"tidemark/internal/node"
 	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
+	"tidemark/node"
 	"tidemark/pebblestore"
 )
 

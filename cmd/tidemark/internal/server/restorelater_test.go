@@ -12,8 +12,8 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/fsm"
-	"tidemark/internal/node"
-	"tidemark/internal/testbed/must"
+	"tidemark/node"
+	"tidemark/testbed/must"
 )
 
 func (s *source) changeAccess(c tidemark.AccessChange) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestFilesAreComparedByWhatIsInForce(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/startup"
 	"tidemark/internal/overload"
-	"tidemark/search"
+	"tidemark/messenger/search"
 )
 
 // SearchConfig holds the settings of a search server. Start from DefaultSearchConfig.

@@ -1,4 +1,4 @@
-// Package server runs a node as a process. Package tidemark/internal/node opens and closes the node. This one
+// Package server runs a node as a process. Package tidemark/node opens and closes the node. This one
 // adds the settings, TLS and sign-in, the HTTP port, metrics, joining a cluster, and the exit status. It also
 // runs gateways and search servers, and has the commands that work on the directory of a stopped node.
 package server
@@ -21,11 +21,11 @@ import (
 
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/internal/archive"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/failstop/ending"
-	"tidemark/internal/lookout"
-	"tidemark/internal/node"
 	"tidemark/internal/overload/retryafter"
+	"tidemark/node"
 	"tidemark/raftnode"
 	"tidemark/rpc"
 )

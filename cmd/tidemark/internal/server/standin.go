@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"tidemark/fsm"
-	"tidemark/internal/node"
+	"tidemark/node"
 	"tidemark/pebblestore"
 	"tidemark/raftnode"
 )

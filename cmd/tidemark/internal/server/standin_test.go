@@ -12,7 +12,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/backup"
-	"tidemark/internal/node"
+	"tidemark/node"
 	"tidemark/raftnode"
 )
 

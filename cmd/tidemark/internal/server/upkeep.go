@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"tidemark/internal/node"
+	"tidemark/node"
 )
 
 // upkeep tells operators what gets worse with the age of a store: erasures that are late, and caches that are too

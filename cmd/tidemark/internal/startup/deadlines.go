@@ -11,10 +11,10 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/reload"
 	"tidemark/internal/failstop/pause"
-	"tidemark/internal/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -16,7 +16,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 var (

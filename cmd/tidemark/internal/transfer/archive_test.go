@@ -15,10 +15,10 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
-	"tidemark/internal/testbed/bubble"
 	"tidemark/rpc"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/rpctest"
 )
 
 // connectCold starts a node with messages of bob in each of a, cold and z. While failure holds an error, reads and

@@ -14,8 +14,8 @@ import (
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
-	"tidemark/internal/testbed/bare"
-	"tidemark/internal/testbed/wait"
+	"tidemark/testbed/bare"
+	"tidemark/testbed/wait"
 )
 
 // messengerFixture is what messengerExport has returned at feature level 20.

@@ -19,8 +19,8 @@ import (
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/housekeeping"
 	"tidemark/internal/exchange"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/rpctest"
 )
 
 // connect starts a cluster of one node.

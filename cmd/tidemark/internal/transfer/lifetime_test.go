@@ -10,7 +10,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/chats"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/rpctest"
 )
 
 const (

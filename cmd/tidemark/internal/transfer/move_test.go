@@ -14,7 +14,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/staging"
-	"tidemark/internal/testbed/depth"
+	"tidemark/testbed/depth"
 )
 
 var longAgo = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)

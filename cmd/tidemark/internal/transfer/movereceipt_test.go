@@ -8,7 +8,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/chats"
-	"tidemark/internal/testbed/bare"
+	"tidemark/testbed/bare"
 )
 
 func bulkUser(name string) string {

@@ -18,9 +18,9 @@ import (
 	"tidemark/internal/exchange/chats"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/staging/stagingtest"
-	"tidemark/internal/testbed/bare"
-	"tidemark/rpc/rpctest"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bare"
+	"tidemark/testbed/rpctest"
 )
 
 const room = "t/c"

@@ -10,7 +10,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
-	"tidemark/internal/testbed/bare"
+	"tidemark/testbed/bare"
 )
 
 func roster(ctx context.Context, t *testing.T, c *client.Client) string {

@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/timetext"
-	"tidemark/internal/testbed/bare"
+	"tidemark/testbed/bare"
 )
 
 // load imports an export in one of the four ways.

@@ -11,7 +11,7 @@ import (
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // oldSite is the store of an old node, as a copy of a cluster.

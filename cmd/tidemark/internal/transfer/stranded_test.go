@@ -12,7 +12,7 @@ import (
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
 	"tidemark/internal/query"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 // oldTimeline is an old store with one timeline, whose first entries are archived.

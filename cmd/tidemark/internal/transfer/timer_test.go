@@ -13,10 +13,10 @@ import (
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/internal/exchange/timetext"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/internal/testbed/wait"
-	"tidemark/rpc/rpctest"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
+	"tidemark/testbed/wait"
 )
 
 func eachWay(t *testing.T, test func(s *site, way string)) {

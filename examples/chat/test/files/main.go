@@ -14,7 +14,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/examples/chat"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func main() {

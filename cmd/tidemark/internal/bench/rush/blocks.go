@@ -6,8 +6,8 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/testbed/measure"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/measure"
 )
 
 // blocksOfUser is how many users each one blocks in the mode Blocks. They are strangers, so all messages still arrive,

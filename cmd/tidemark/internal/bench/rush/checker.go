@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/load"
 )
 
 // checker follows each message from its sender to the inbox of every member who is online, the sender's too. It sees

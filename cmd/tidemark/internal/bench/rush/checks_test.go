@@ -8,9 +8,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
 )
 
 // Each fault is in the frames of user 0's inbox, as a broken gateway or node would send them.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 // The modes say what runs beside the nodes and the gateways.

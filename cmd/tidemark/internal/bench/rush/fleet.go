@@ -13,8 +13,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tidemark/device"
-	"tidemark/internal/testbed/load"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
 )
 
 const (

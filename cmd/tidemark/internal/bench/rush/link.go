@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"tidemark/device"
-	"tidemark/internal/testbed/load"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
 )
 
 // These are the times of package device.

@@ -14,9 +14,9 @@ import (
 
 	"tidemark"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/hooks/signature"
-	"tidemark/internal/testbed/child"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/messenger/hooks/signature"
+	"tidemark/testbed/child"
+	"tidemark/testbed/localcluster"
 )
 
 const (

@@ -18,11 +18,11 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	gateways "tidemark/gateway"
-	"tidemark/internal/testbed/bubble"
-	"tidemark/internal/testbed/must"
-	"tidemark/rpc/rpctest"
+	gateways "tidemark/messenger/gateway"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
+	"tidemark/testbed/must"
+	"tidemark/testbed/rpctest"
 )
 
 // In the world of these tests, user 0 has three conversations with user 1. Each is longer than a screen.

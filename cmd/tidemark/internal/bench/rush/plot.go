@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"tidemark/internal/testbed/plot"
+	"tidemark/testbed/plot"
 )
 
 // Plot draws the latency from send to arrival against the rate, as SVG.

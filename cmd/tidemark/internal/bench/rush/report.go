@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/bench"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // Report is what was measured.

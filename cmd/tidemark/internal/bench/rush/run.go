@@ -16,8 +16,8 @@ import (
 	"tidemark/client"
 	"tidemark/device"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 const (

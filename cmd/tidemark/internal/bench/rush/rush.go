@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 // The names of the results.

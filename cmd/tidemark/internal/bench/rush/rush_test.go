@@ -21,8 +21,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/load"
+	"tidemark/testbed/must"
 )
 
 func TestPopulationHasItsShape(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"golang.org/x/sync/errgroup"
 
-	"tidemark/internal/testbed/localcluster"
-	"tidemark/internal/testbed/measure"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // The roles of servers.

@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/sync/errgroup"
 
-	"tidemark/internal/testbed/load"
+	"tidemark/testbed/load"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // Step is what was measured at one rate. What it has for a message includes all that users did beside writing.

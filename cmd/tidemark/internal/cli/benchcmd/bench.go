@@ -17,8 +17,8 @@ import (
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/load"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/load"
+	"tidemark/testbed/measure"
 )
 
 // maxLocalNodes is the limit of "tidemark dev" too.

@@ -8,7 +8,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 func benchAppendCommand(a *kit.App) *cobra.Command {

@@ -9,7 +9,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 func benchDevicesCommand(a *kit.App) *cobra.Command {

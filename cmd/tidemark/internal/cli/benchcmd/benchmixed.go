@@ -10,8 +10,8 @@ import (
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/internal/testbed/imday"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/imday"
+	"tidemark/testbed/measure"
 )
 
 func benchMixedCommand(a *kit.App) *cobra.Command {

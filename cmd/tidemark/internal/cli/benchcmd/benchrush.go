@@ -13,7 +13,7 @@ import (
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/measure"
+	"tidemark/testbed/measure"
 )
 
 const benchRushHelp = `Play the users of a messenger, each with a token and a device at a gateway. They type, send,

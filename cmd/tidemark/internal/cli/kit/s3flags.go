@@ -3,7 +3,7 @@ package kit
 import (
 	"github.com/spf13/pflag"
 
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive/bucket"
 )
 
 // S3Flags registers the flags that say how to reach a location with s3://.

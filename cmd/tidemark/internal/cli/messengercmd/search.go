@@ -14,8 +14,8 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/internal/auth/signin"
+	"tidemark/messenger/search"
 	pb "tidemark/rpc/tidemarkv1"
-	"tidemark/search"
 )
 
 // searchFlags are a request, and those of its fields that need parsing.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/internal/lookout"
+	"tidemark/housekeeping/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
 

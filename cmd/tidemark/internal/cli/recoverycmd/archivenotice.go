@@ -11,8 +11,8 @@ import (
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/internal/archive"
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive"
+	"tidemark/housekeeping/archive/bucket"
 )
 
 // printInherited says what a restored or recovered cluster needs for the archive of the one before it.

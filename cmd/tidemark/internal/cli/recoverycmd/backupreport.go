@@ -16,10 +16,10 @@ import (
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
+	"tidemark/housekeeping/lookout"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/exchange"
-	"tidemark/internal/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
 

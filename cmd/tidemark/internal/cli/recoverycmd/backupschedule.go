@@ -14,7 +14,7 @@ import (
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/lookout"
+	"tidemark/housekeeping/lookout"
 	"tidemark/rpc/tidemarkv1"
 )
 

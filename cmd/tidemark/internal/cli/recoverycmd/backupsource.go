@@ -17,7 +17,7 @@ import (
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive/bucket"
 	"tidemark/internal/exchange"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/backup"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive/bucket"
 )
 
 func backupVerifyCommand(a *kit.App) *cobra.Command {

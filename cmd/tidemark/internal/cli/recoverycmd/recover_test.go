@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"tidemark/cmd/tidemark/internal/cli/kit/kittest"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 func TestPeersFileInAnyEncoding(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/internal/archive/bucket"
+	"tidemark/housekeeping/archive/bucket"
 	"tidemark/rpc/tidemarkv1"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/cmd/tidemark/internal/console"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/console"
 	"tidemark/internal/auth/signin"
 )
 

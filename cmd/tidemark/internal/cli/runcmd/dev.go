@@ -14,13 +14,13 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/cli/kit"
+	"tidemark/cmd/tidemark/internal/console"
 	"tidemark/cmd/tidemark/internal/devusers"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/console"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/child"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/child"
+	"tidemark/testbed/localcluster"
 )
 
 // startTimeout is how long the nodes of a local cluster may take to become ready. Electing a leader

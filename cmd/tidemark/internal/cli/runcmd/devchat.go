@@ -18,7 +18,7 @@ import (
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/examples/chat"
 	"tidemark/internal/auth/pki"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // chatOffset is how far above --base-port the page of the chat is served.

@@ -14,10 +14,10 @@ import (
 
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/signature"
-	"tidemark/internal/testbed/child"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/signature"
+	"tidemark/testbed/child"
+	"tidemark/testbed/localcluster"
 )
 
 // hooksAdminOffset is how far above --base-port the hook server answers operators.

@@ -10,8 +10,8 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/testbed/child"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/child"
+	"tidemark/testbed/localcluster"
 )
 
 // devJSON tells a program, such as the fixture of a test, how to reach a local cluster. Paths are absolute.

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // madeWithFormat is the content of the file made-with in the data directory: the flags that the cluster was made with.

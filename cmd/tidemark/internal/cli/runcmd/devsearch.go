@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // searchOffset is how far above --base-port the search server answers queries, and searchAdminOffset operators.

@@ -8,7 +8,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/devusers"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/internal/testbed/localcluster"
+	"tidemark/testbed/localcluster"
 )
 
 // hasUsers reports whether the cluster is set up for an app. It then has its own key for tokens, and no TLS for pages.

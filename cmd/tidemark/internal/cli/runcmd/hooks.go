@@ -13,8 +13,8 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/internal/hooks"
-	"tidemark/internal/hooks/hook"
+	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 )
 
 func hooksCommand(a *kit.App) *cobra.Command {

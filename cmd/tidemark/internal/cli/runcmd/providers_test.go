@@ -28,11 +28,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"tidemark"
+	"tidemark/cmd/tidemark/internal/console"
 	"tidemark/cmd/tidemark/internal/server"
-	"tidemark/console"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/testbed/must"
+	"tidemark/testbed/must"
 )
 
 type jsonObject = map[string]any

@@ -10,7 +10,7 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/cmd/tidemark/internal/startup"
-	"tidemark/search"
+	"tidemark/messenger/search"
 )
 
 func searchServeCommand(a *kit.App) *cobra.Command {

@@ -55,7 +55,7 @@ import tidemark.client.Tail;
 import tidemark.client.TidemarkClient;
 import tidemark.client.TidemarkException;
 
-/** The driver of this SDK for the shared scenarios. internal/e2e/sdk/protocol.go describes its lines. */
+/** The driver of this SDK for the shared scenarios. testbed/e2e/sdk/protocol.go describes its lines. */
 final class Driver {
   private static final Gson JSON =
       new GsonBuilder().setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES).create();
