@@ -18,7 +18,8 @@ func DescribeChanges() Route {
 	method, path, _ := strings.Cut(ChangesRoute, " ")
 	return Route{
 		Name: "postChanges", Method: method, Path: path, Request: &pb.ChangesRequest{}, Response: &pb.ChangesResponse{},
-		Summary: "Read a page of the change feed. Its position asks for the next one. Gateways do not serve this.",
+		Summary: "Read one page of the change feed. Send the response's position to get the next page. " +
+			"Gateways do not serve this route.",
 	}
 }
 

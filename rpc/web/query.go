@@ -17,18 +17,27 @@ import (
 
 // ReadParameters are the parameters that say what a read may show, with their descriptions.
 var ReadParameters = map[string]string{
-	"consistency":          "linearizable, which is the default, or local.",
-	"position":             "A position from an earlier answer, in base64. The read shows everything up to it.",
-	"max_staleness_millis": "With consistency=local: how old the data of the node may be.",
+	"consistency": "consistency is linearizable or local. A local read returns what the answering node has, " +
+		"which may be stale. Without this parameter and position, the read is linearizable.",
+	"position": "position is the opaque position from an earlier response, in base64. The read then sees at least " +
+		"every write up to that position. It must not be combined with consistency.",
+	"max_staleness_millis": "max_staleness_millis is how old the node's data may be, in milliseconds. If the data " +
+		"may be older, the read fails with STALE. The parameter needs consistency=local. Without it, any age is " +
+		"accepted.",
 }
 
 // SessionParameters are the parameters of event streams that only Options.Events takes, with their descriptions.
 var SessionParameters = map[string]string{
-	"user":        "The user. A cluster with certificates takes it from the token.",
-	"device":      "The name of the device. A new stream of the same device replaces the old one.",
-	"app_version": "A label for the metrics of delivery.",
-	"presence":    "Users whose presence is sent as events.",
-	"receipts":    "Timelines whose acknowledgements are sent as events.",
+	"user": "user is the name of the user. In a cluster with certificates, it defaults to the token's principal, " +
+		"and must not differ from it. In other clusters, it defaults to a random name.",
+	"device": "device is the name of the device, at most 64 bytes. A new stream of the same user and device " +
+		"replaces the old one. Without this parameter, the stream gets a random name.",
+	"app_version": "app_version is an optional label for the stream in the gateway's delivery metrics. " +
+		"The gateway keeps its first 32 bytes.",
+	"presence": "presence names a user whose presence the stream sends as events. Repeat it for up to 1,024 users. " +
+		"Without it, the stream has no presence events.",
+	"receipts": "receipts names a timeline whose receipts the stream sends as events. Repeat it for up to 32 " +
+		"timelines. Without it, the stream has only the receipts of the user's own read marks and floors.",
 }
 
 // parseQuery refuses parameters that the route does not have: a mistyped one must not be ignored in silence.

@@ -40,7 +40,7 @@ func Routes() []Route { return routes }
 
 var routes = withQueryForms([]Route{{
 	Name: "postMessage", Method: http.MethodPost, Path: "/v1/timelines/{id}/messages",
-	Summary: "Append a message. The header Idempotency-Key is its message id.",
+	Summary: "Append a message to a timeline. The header Idempotency-Key carries the message id.",
 	Request: &pb.AppendRequest{}, Response: &pb.AppendResponse{},
 	Query: []string{
 		"sender", "type", "client_time", "expected_last_seq_id", "fan_out.recipients", "fan_out.inboxes",
@@ -49,7 +49,7 @@ var routes = withQueryForms([]Route{{
 	call: pb.TimelineService_Append_FullMethodName, serve: (*Door).serveAppend,
 }, {
 	Name: "getMessages", Method: http.MethodGet, Path: "/v1/timelines/{id}/messages",
-	Summary: "Read a page of a timeline.",
+	Summary: "Read one page of a timeline's messages.",
 	Request: &pb.ReadRequest{}, Response: &pb.MessagePage{}, Reads: true,
 	Query: []string{
 		"from_seq_id", "before_seq_id", "newest", "from_time", "direction", "limit", "max_bytes", "reader",
@@ -60,35 +60,36 @@ var routes = withQueryForms([]Route{{
 	call: pb.TimelineService_Read_FullMethodName, serve: (*Door).servePage,
 }, {
 	Name: "getMessage", Method: http.MethodGet, Path: "/v1/timelines/{id}/message",
-	Summary: "Find one message by its message id or its SeqId.",
+	Summary: "Get one message by its message id or its SeqId.",
 	Request: &pb.GetRequest{}, Response: &pb.GetResponse{}, Reads: true,
 	Query: []string{"message_id", "seq_id", "without_content", "reader"},
 	call:  pb.TimelineService_Get_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "getTags", Method: http.MethodGet, Path: "/v1/timelines/{id}/tags",
-	Summary: "Count the messages with some tags, and the reactions and replies to some messages.",
+	Summary: "Count the messages that have the given tags, and the reactions and replies to the given messages.",
 	Request: &pb.CountTagsRequest{}, Response: &pb.CountTagsResponse{}, Reads: true,
 	Query: []string{"tags", "seq_ids", "reader"},
 	call:  pb.TimelineService_CountTags_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "followTimeline", Method: http.MethodGet, Path: "/v1/timelines/{id}/events",
-	Summary: "Follow a timeline as Server-Sent Events.",
+	Summary: "Receive a timeline's stored and new messages as Server-Sent Events.",
 	Request: &pb.TailSubscription{}, Query: []string{"after_seq_id", "newest", "notify_only", "reader"},
 	serve: (*Door).serveEvents,
 }, {
 	Name: "followTimelines", Method: http.MethodGet, Path: "/v1/events",
-	Summary: "Follow up to 32 timelines as Server-Sent Events. Repeat timeline, and after_seq_id if it is given.",
+	Summary: "Receive the stored and new messages of up to 32 timelines as Server-Sent Events. " +
+		"Repeat the parameter timeline for each of them. Give after_seq_id once for each timeline, or not at all.",
 	Request: &pb.TailSubscription{}, Query: []string{"timeline", "after_seq_id", "newest", "notify_only", "reader"},
 	serve: (*Door).serveEvents,
 }, {
 	Name: "getTimelines", Method: http.MethodGet, Path: "/v1/timelines",
-	Summary: "Find timelines by the beginning of their ids.",
+	Summary: "List the timelines whose ids begin with a prefix.",
 	Request: &pb.ListTimelinesRequest{}, Response: &pb.ListTimelinesResponse{}, Reads: true,
 	Query: []string{"prefix", "count_only", "order", "page_size", "page_token", "without_content"},
 	call:  pb.TimelineService_ListTimelines_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "getParticipants", Method: http.MethodGet, Path: "/v1/participants",
-	Summary: "List the participants of a timeline, or the timelines of a user.",
+	Summary: "List the participants of a timeline, or the conversations of a user.",
 	Request: &pb.ListParticipantsRequest{}, Response: &pb.ListParticipantsResponse{}, Reads: true,
 	Query: []string{"timeline", "user", "page_size", "page_token", "kept_deletions"},
 	call:  pb.TimelineService_ListParticipants_FullMethodName, serve: (*Door).servePlain,
@@ -99,7 +100,7 @@ var routes = withQueryForms([]Route{{
 	call: pb.TimelineService_SetParticipants_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "getDialogs", Method: http.MethodGet, Path: "/v1/dialogs",
-	Summary: "List the dialogs of a user by activity, with the unread totals.",
+	Summary: "List a user's dialogs in order of their latest activity, with the unread totals.",
 	Request: &pb.ListDialogsRequest{}, Response: &pb.ListDialogsResponse{}, Reads: true,
 	Query: []string{"user", "prefix", "page_size", "page_token", "with_previews", "max_bytes", "with_hidden"},
 	call:  pb.TimelineService_ListDialogs_FullMethodName, serve: (*Door).servePlain,
@@ -110,7 +111,7 @@ var routes = withQueryForms([]Route{{
 	call: pb.TimelineService_UpdateDialogs_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "postDialogsSync", Method: http.MethodPost, Path: "/v1/dialogs/sync",
-	Summary: "Get what has changed in the dialogs of a user.",
+	Summary: "Get the changes to a user's dialogs since an earlier sync.",
 	Request: &pb.SyncDialogsRequest{}, Response: &pb.SyncDialogsResponse{},
 	call: pb.TimelineService_SyncDialogs_FullMethodName, serve: (*Door).servePlain,
 }, {
@@ -119,7 +120,7 @@ var routes = withQueryForms([]Route{{
 	call: pb.TimelineService_GetUnread_FullMethodName, serve: (*Door).servePlain,
 }, {
 	Name: "getThreads", Method: http.MethodGet, Path: "/v1/threads",
-	Summary: "List the followed threads of a user that have unread replies.",
+	Summary: "List the threads that a user follows. By default, the list has only those with unread replies.",
 	Request: &pb.ListThreadsRequest{}, Response: &pb.ListThreadsResponse{}, Reads: true,
 	Query: []string{"user", "prefix", "timeline", "page_size", "page_token", "with_previews", "max_bytes", "all"},
 	call:  pb.TimelineService_ListThreads_FullMethodName, serve: (*Door).servePlain,
@@ -128,7 +129,7 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.ListBlocksRequest{}, Response: &pb.ListBlocksResponse{}, Reads: true, Query: []string{"user"},
 	call: pb.TimelineService_ListBlocks_FullMethodName, serve: (*Door).servePlain,
 }, {
-	Name: "postBlocks", Method: http.MethodPost, Path: "/v1/blocks", Summary: "Block and unblock users for a user.",
+	Name: "postBlocks", Method: http.MethodPost, Path: "/v1/blocks", Summary: "Change which users a user has blocked.",
 	Request: &pb.UpdateBlocksRequest{}, Response: &pb.UpdateBlocksResponse{},
 	call: pb.TimelineService_UpdateBlocks_FullMethodName, serve: (*Door).servePlain,
 }, {
@@ -136,15 +137,17 @@ var routes = withQueryForms([]Route{{
 	Request: &pb.EraseUserRequest{}, Response: &pb.EraseUserResponse{},
 	call: pb.TimelineService_EraseUser_FullMethodName, serve: (*Door).servePlain,
 }, {
-	Name: "getErasure", Method: http.MethodGet, Path: "/v1/erasures", Summary: "Ask how far the erasure of a user is.",
+	Name: "getErasure", Method: http.MethodGet, Path: "/v1/erasures",
+	Summary: "Get the progress of a user's erasure.",
 	Request: &pb.GetUserErasureRequest{}, Response: &pb.GetUserErasureResponse{}, Query: []string{"user"},
 	call: pb.TimelineService_GetUserErasure_FullMethodName, serve: (*Door).servePlain,
 }, {
-	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks", Summary: "Move the cursors of a reader.",
+	Name: "postAcks", Method: http.MethodPost, Path: "/v1/acks",
+	Summary: "Acknowledge messages by moving a reader's cursors.",
 	Request: &pb.AckRequest{}, Response: &pb.AckResponse{},
 	call: pb.TimelineService_Ack_FullMethodName, serve: (*Door).servePlain,
 }, {
-	Name: "postSync", Method: http.MethodPost, Path: "/v1/sync", Summary: "Get what is new in many timelines.",
+	Name: "postSync", Method: http.MethodPost, Path: "/v1/sync", Summary: "Get the new messages of many timelines.",
 	Request: &pb.SyncRequest{}, Response: &pb.SyncResponse{},
 	call: pb.TimelineService_Sync_FullMethodName, serve: (*Door).servePlain,
 }})
@@ -156,7 +159,7 @@ func withQueryForms(all []Route) []Route {
 		if name, hasID := strings.CutPrefix(route.Path, "/v1/timelines/{id}/"); hasID && route.Response != nil {
 			route.Name += "ByQuery"
 			route.Path = routePrefix + name
-			route.Summary += " The timeline is a parameter, which no proxy changes."
+			route.Summary += " This form takes the timeline's id in the query, where proxies do not rewrite it."
 			route.Query = append([]string{"timeline"}, route.Query...)
 			all = append(all, route)
 		}
