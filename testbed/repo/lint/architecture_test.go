@@ -1,59 +1,51 @@
 package lint
 
 import (
-	"os"
-	"os/exec"
-	"path/filepath"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// The map in ARCHITECTURE.md, below "The packages", names each package of the module. An entry that
-// ends in "/..." covers the packages below it. No entry is without a package.
-func TestArchitectureMap(t *testing.T) {
-	t.Chdir(root)
-	out, err := exec.Command("go", "list", "./...").Output()
-	if err != nil {
-		t.Fatalf("go list: %v", err)
-	}
-	floors, found := section(pages(t)["ARCHITECTURE.md"], "the-packages")
-	if !found {
-		t.Fatal("ARCHITECTURE.md has no section The packages")
-	}
-	covered := map[string]bool{}
-	for _, entry := range regexp.MustCompile(`(?m)^ {4}(\w\S*)(?: \(root\))? +\S`).FindAllStringSubmatch(floors, -1) {
-		// A directory with a go.mod is a module of its own, which go list does not show.
-		_, err := os.Stat(filepath.Join(entry[1], "go.mod"))
-		covered[entry[1]] = err == nil
-	}
-	for _, path := range strings.Fields(string(out)) {
-		name := strings.TrimPrefix(strings.TrimPrefix(path, "tidemark"), "/")
-		if name == "" {
-			name = "tidemark"
-		}
-		if entry := entryOf(covered, name); entry != "" {
-			covered[entry] = true
-		} else {
-			t.Errorf("ARCHITECTURE.md does not name the package %s", name)
-		}
-	}
-	for entry, used := range covered {
-		if !used {
-			t.Errorf("ARCHITECTURE.md names %s, which is no package of the module", entry)
-		}
-	}
-}
+// treeEntry matches a folder of the tree in ARCHITECTURE.md. An indented one is below the last one that is not.
+var treeEntry = regexp.MustCompile(`(?m)^ {4}( {2})?([\w/]+)/(?: |$)`)
 
-// entryOf returns the entry for a package: its own, or the nearest one above it that covers it.
-func entryOf(entries map[string]bool, name string) string {
-	if _, ok := entries[name]; ok {
-		return name
+// listedInFull are the top folders that have no package of their own, so the tree names each of their children.
+var listedInFull = []string{"internal", "messenger"}
+
+func TestTheTreeNamesTheFolders(t *testing.T) {
+	t.Chdir(root)
+	tree, found := section(textOf(t, "ARCHITECTURE.md"), "the-tree")
+	if !found {
+		t.Fatal("ARCHITECTURE.md has no section The tree")
 	}
-	for above := name; above != "."; above = filepath.Dir(above) {
-		if _, ok := entries[above+"/..."]; ok {
-			return above + "/..."
+	var named []string
+	top := ""
+	for _, entry := range treeEntry.FindAllStringSubmatch(tree, -1) {
+		if entry[1] == "" {
+			top = entry[2]
+			named = append(named, top)
+		} else {
+			named = append(named, path.Join(top, entry[2]))
 		}
 	}
-	return ""
+	folders := map[string]bool{}
+	for _, file := range repositoryFiles(t) {
+		for folder := path.Dir(file); folder != "."; folder = path.Dir(folder) {
+			folders[folder] = true
+		}
+	}
+	for _, folder := range named {
+		if !folders[folder] {
+			t.Errorf("the tree names %s, which does not exist", folder)
+		}
+	}
+	for folder := range folders {
+		parent := path.Dir(folder)
+		isDue := parent == "." || slices.Contains(listedInFull, parent) && !strings.HasSuffix(folder, "/internal")
+		if isDue && !slices.Contains(named, folder) {
+			t.Errorf("the tree in ARCHITECTURE.md does not name %s", folder)
+		}
+	}
 }

@@ -93,12 +93,10 @@ var floors = []floor{
 	}},
 	{"tidemark/client/...", serverCode},
 	{"tidemark/device/...", serverCode},
-	{"tidemark/messenger/gateway/...", serverCode},
-	{"tidemark/messenger/search/...", serverCode},
+	{"tidemark/messenger/...", serverCode},
 	{"tidemark/cmd/tidemark/internal/console/...", serverCode},
 	{"tidemark/rpc/web", serverCode},
 	{"tidemark/internal/api/...", serverCode},
-	{"tidemark/messenger/hooks/...", serverCode},
 	{"tidemark/cmd/tidemark/internal/selftest", serverCode},
 }
 
