@@ -41,6 +41,9 @@ func run(descriptors io.Reader, file string) error {
 	if files.NumFilesByPackage(apiPackage) == 0 {
 		return fmt.Errorf("standard input has no descriptors of %s", apiPackage)
 	}
+	if err := outlineOf(files).checkComments(); err != nil {
+		return err
+	}
 	return os.WriteFile(file, []byte(reference(files, allRoutes())), 0o644)
 }
 

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -24,10 +23,11 @@ Other pages have the [rules of the calls](calls.md), their [limits](limits.md), 
 Every call works over gRPC. A call without a stream also works [over HTTP](http.md): post its request as JSON to the
 path that has the name of its service. In JSON, 64-bit numbers are strings, bytes are base64, a Timestamp is RFC 3339
 text, and a Duration is a number of seconds with the suffix "s". Common calls have [shorter routes](#http-routes) too.
-
-| service | calls |
-|---|---|
+A field that a request leaves out has the value 0, false or empty. Only a field whose type is a message or says
+"optional" can be absent, which differs from that value. [The glossary](glossary.md) defines the terms.
 `
+
+var frontendCalls = []protoreflect.FullName{"Append", "Read", "Sync", "Tail", "Ack"}
 
 // page collects the text of the reference.
 type page struct {
@@ -40,13 +40,7 @@ type page struct {
 func reference(files *protoregistry.Files, routes []web.Route) string {
 	p := &page{outline: outlineOf(files), routes: routes}
 	p.text.WriteString(introduction)
-	for _, service := range p.services {
-		var calls []string
-		for _, call := range all(service.Methods()) {
-			calls = append(calls, p.link(call))
-		}
-		p.row(p.link(service), strings.Join(calls, ", "))
-	}
+	p.contents()
 	for _, service := range p.services {
 		p.paragraphs("## "+title(service), comment(service))
 		for _, call := range all(service.Methods()) {
@@ -63,11 +57,31 @@ func reference(files *protoregistry.Files, routes []web.Route) string {
 		case protoreflect.EnumDescriptor:
 			p.header("value", "number", "meaning")
 			for _, value := range all(d.Values()) {
-				p.row(code(value.Name()), fmt.Sprint(value.Number()), comment(value))
+				p.row(code(value.Name()), fmt.Sprint(value.Number()), meaning(value.Name(), comment(value)))
 			}
 		}
 	}
 	return p.text.String()
+}
+
+// contents writes the calls that a frontend needs, each with the first sentence of its comment, and then all calls.
+func (p *page) contents() {
+	p.paragraphs("A frontend needs five calls. [A frontend over gRPC](../start/frontend.md) shows them at work.")
+	p.header("call", "meaning")
+	for _, name := range frontendCalls {
+		if call := p.callOf[apiPackage+"."+name+"Request"]; call != nil {
+			p.row(p.link(call), firstSentence.FindString(comment(call)))
+		}
+	}
+	p.paragraphs("These are all services and their calls:")
+	p.header("service", "calls")
+	for _, service := range p.services {
+		var calls []string
+		for _, call := range all(service.Methods()) {
+			calls = append(calls, p.link(call))
+		}
+		p.row(p.link(service), strings.Join(calls, ", "))
+	}
 }
 
 func (p *page) call(call protoreflect.MethodDescriptor) {
@@ -104,7 +118,7 @@ func (p *page) fields(message protoreflect.MessageDescriptor) {
 	}
 	p.header("field", "type", "meaning")
 	for _, field := range all(message.Fields()) {
-		p.row(code(field.Name()), p.typeOf(field), comment(field))
+		p.row(code(field.Name()), p.typeOf(field), meaning(field.Name(), comment(field)))
 	}
 	for _, oneof := range all(message.Oneofs()) {
 		if oneof.IsSynthetic() {
@@ -146,15 +160,15 @@ func (p *page) routeTables() {
 		if route.Response != nil {
 			response = p.link(route.Response.ProtoReflect().Descriptor())
 		}
-		meaning := prose(route.Summary)
+		summary := prose(route.Summary)
 		if len(route.Query) > 0 {
-			meaning += " Parameters: " + code(route.Query...) + "."
+			summary += " Parameters: " + code(route.Query...) + "."
 		}
 		if route.Reads {
-			meaning += " †"
+			summary += " †"
 		}
 		request := p.link(route.Request.ProtoReflect().Descriptor())
-		p.row(route.Method+" "+code(route.Path), request+", "+response, meaning)
+		p.row(route.Method+" "+code(route.Path), request+", "+response, summary)
 	}
 	p.parameters("A route with a † also takes these parameters:", web.ReadParameters)
 	p.parameters("At a gateway, a route with events also takes these parameters:", web.SessionParameters)
@@ -164,7 +178,7 @@ func (p *page) parameters(caption string, meanings map[string]string) {
 	p.paragraphs(caption)
 	p.header("parameter", "meaning")
 	for _, name := range slices.Sorted(maps.Keys(meanings)) {
-		p.row(code(name), prose(meanings[name]))
+		p.row(code(name), meaning(name, prose(meanings[name])))
 	}
 }
 
@@ -194,26 +208,4 @@ func code[Name ~string](names ...Name) string {
 		quoted = append(quoted, "`"+string(name)+"`")
 	}
 	return strings.Join(quoted, ", ")
-}
-
-// comment returns the comment before a declaration, as Markdown with one line for each paragraph.
-func comment(d protoreflect.Descriptor) string {
-	paragraphs := strings.Split(d.ParentFile().SourceLocations().ByDescriptor(d).LeadingComments, "\n\n")
-	for i, text := range paragraphs {
-		paragraphs[i] = prose(text)
-	}
-	return strings.Join(paragraphs, "\n\n")
-}
-
-var (
-	markup     = regexp.MustCompile(`[\\|*<\[]|\b_\b`)
-	identifier = regexp.MustCompile(`\b[a-zA-Z][\w.]*_[\w.]*\w`)
-	manualPage = regexp.MustCompile(`\bdocs/([\w/-]+)\.md`)
-)
-
-// prose turns plain text into one line of Markdown. Names of fields become code, and paths of the manual become links.
-func prose(text string) string {
-	text = markup.ReplaceAllString(strings.Join(strings.Fields(text), " "), `\$0`)
-	text = identifier.ReplaceAllString(text, "`$0`")
-	return manualPage.ReplaceAllString(text, "[$1](../$1.md)")
 }
