@@ -23,14 +23,20 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// AccessKind selects the records that ListAccess returns.
 type AccessKind int32
 
 const (
-	AccessKind_ACCESS_KIND_UNSPECIFIED      AccessKind = 0
-	AccessKind_ACCESS_KIND_GRANTS           AccessKind = 1
+	// ACCESS_KIND_UNSPECIFIED is not valid in a request.
+	AccessKind_ACCESS_KIND_UNSPECIFIED AccessKind = 0
+	// ACCESS_KIND_GRANTS selects the grants.
+	AccessKind_ACCESS_KIND_GRANTS AccessKind = 1
+	// ACCESS_KIND_ROLE_ASSIGNMENTS selects the assignments of roles to principals.
 	AccessKind_ACCESS_KIND_ROLE_ASSIGNMENTS AccessKind = 2
-	AccessKind_ACCESS_KIND_KEYS             AccessKind = 3
-	AccessKind_ACCESS_KIND_REVOCATIONS      AccessKind = 4
+	// ACCESS_KIND_KEYS selects the API keys.
+	AccessKind_ACCESS_KIND_KEYS AccessKind = 3
+	// ACCESS_KIND_REVOCATIONS selects the revocations of principals and devices.
+	AccessKind_ACCESS_KIND_REVOCATIONS AccessKind = 4
 )
 
 // Enum value maps for AccessKind.
@@ -78,29 +84,35 @@ func (AccessKind) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_access_proto_rawDescGZIP(), []int{0}
 }
 
-// Grant allows or denies verbs. Everything is denied unless a grant allows it, and a grant that denies
-// wins over all that allow.
+// Grant allows or denies verbs, which are kinds of action, to a principal or a role. Everything is denied unless a
+// grant allows it, and a grant that denies wins over all that allow. See docs/reference/access.md.
 type Grant struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A principal, or "role:" and a role. Every principal has the role "everyone".
+	// subject names the principal that the grant is for, or a role as "role:NAME". Every principal has the role
+	// "everyone". The field is required.
 	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
-	// read, tail, append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import,
-	// changes, inspect, moderate; and without a scope backup, audit, member, admin.
-	// The verbs sign-out and erase-user are about users, and take a grant of their own.
+	// verbs lists the actions that the grant allows or denies, at least one. The verbs on timelines are read, tail,
+	// append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import, changes, inspect and moderate.
+	// The verbs backup, audit, member and admin need an empty scope. The verbs sign-out and erase-user apply to users,
+	// and cannot be granted together with other verbs.
 	Verbs []string `protobuf:"bytes,2,rep,name=verbs,proto3" json:"verbs,omitempty"`
-	// A prefix of timeline ids; empty for the whole cluster. It matches whole parts only, which "/"
-	// separates. The part "{sub}" stands for the caller. With the verbs about users it is a prefix of principals,
-	// such as "user:".
+	// scope is the prefix of the timeline ids to which the grant applies. It matches only whole parts of an id, which "/"
+	// separates, and the part "{sub}" stands for the caller's name. If it is empty, the grant applies to the whole
+	// cluster. With sign-out or erase-user, scope is required and is a prefix of principals, such as "user:".
 	Scope string `protobuf:"bytes,3,opt,name=scope,proto3" json:"scope,omitempty"`
-	// The scope is one timeline, and nothing below it. With the verbs about users it is one principal.
+	// exact makes scope match exactly one timeline, or one principal for sign-out and erase-user. If it is false, scope
+	// is a prefix.
 	Exact bool `protobuf:"varint,4,opt,name=exact,proto3" json:"exact,omitempty"`
-	Deny  bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
-	// It holds only where the caller is a participant, and only as far as its role goes. It has only the verbs
-	// read, tail, append, revise and ack, and does not deny.
+	// deny makes the grant deny its verbs. If it is false, the grant allows them.
+	Deny bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
+	// participants limits the grant to the conversations in which the caller is a participant, and to what the caller's
+	// role there allows. Such a grant can have only the verbs read, tail, append, revise and ack, and cannot deny. If the
+	// field is false, the grant applies whether or not the caller is a participant.
 	Participants bool `protobuf:"varint,6,opt,name=participants,proto3" json:"participants,omitempty"`
-	// In a conversation, the grant gives only the rights of the user whom a call names as its reader or sender. In a
-	// timeline that never had participants, it is an ordinary grant. It has only the verbs read, tail, append, revise and
-	// ack-any, and does not deny.
+	// as_user limits the grant, in a conversation, to the rights of the user whom a call names as its reader or sender.
+	// It has no effect in a timeline that never had participants. Such a grant can have only the verbs read, tail,
+	// append, revise and ack-any, and can set neither deny nor participants. If the field is false, the named user's
+	// rights do not limit the grant.
 	AsUser        bool `protobuf:"varint,7,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -185,10 +197,15 @@ func (x *Grant) GetAsUser() bool {
 	return false
 }
 
+// RoleAssignment gives a principal all grants of a role.
 type RoleAssignment struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Principal     string                 `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
-	Role          string                 `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// principal is the name of the caller that has the role, 1 to 255 bytes. It is required. A principal can have at most
+	// 16 roles.
+	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
+	// role is the name of the role without the prefix "role:", 1 to 128 bytes. It is required, and must not be
+	// "everyone".
+	Role          string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -237,15 +254,19 @@ func (x *RoleAssignment) GetRole() string {
 	return ""
 }
 
-// ApiKey describes a key. The cluster never has its secret.
+// ApiKey describes an API key. The cluster stores only a hash of the key's secret.
 type ApiKey struct {
-	state     protoimpl.MessageState `protogen:"open.v1"`
-	Name      string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Principal string                 `protobuf:"bytes,2,opt,name=principal,proto3" json:"principal,omitempty"`
-	IssuedAt  *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
-	// Absent for never.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// name identifies the key in the cluster.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// principal is the name under which a caller with this key signs in.
+	Principal string `protobuf:"bytes,2,opt,name=principal,proto3" json:"principal,omitempty"`
+	// issued_at is when the key got its current secret, by its creation or its last rotation.
+	IssuedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
+	// expires_at is when the current secret stops working. It is absent if the secret never expires.
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	// Until when the secret before the last rotation works; absent if there is none.
+	// previous_expires_at is when the secret from before the last rotation stops working. It is absent if the key was
+	// never rotated, or if the last rotation had no overlap.
 	PreviousExpiresAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=previous_expires_at,json=previousExpiresAt,proto3" json:"previous_expires_at,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
@@ -316,10 +337,15 @@ func (x *ApiKey) GetPreviousExpiresAt() *timestamppb.Timestamp {
 	return nil
 }
 
-// Revocation refuses the certificates, keys and tokens of a principal that were issued up to a time.
+// Revocation makes the cluster refuse the certificates, API keys and tokens of a principal that were issued up to a
+// given time.
 type Revocation struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Principal     string                 `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// principal is the name whose credentials are revoked. The form USER#DEVICE stands for one device that is signed out
+	// permanently.
+	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
+	// not_before is the time of the revocation. The cluster refuses the principal's credentials that were issued at or
+	// before this time.
 	NotBefore     *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=not_before,json=notBefore,proto3" json:"not_before,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -369,15 +395,17 @@ func (x *Revocation) GetNotBefore() *timestamppb.Timestamp {
 	return nil
 }
 
-// CreateKey adds an API key. The caller makes it: "tmk_" and 32 random bytes in URL-safe base64
-// without padding.
+// CreateKey adds an API key. The caller generates the secret, which is "tmk_" followed by 32 random bytes in URL-safe
+// base64 without padding.
 type CreateKey struct {
-	state     protoimpl.MessageState `protogen:"open.v1"`
-	Name      string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Principal string                 `protobuf:"bytes,2,opt,name=principal,proto3" json:"principal,omitempty"`
-	// The SHA-256 of the key as text.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// name identifies the key in the cluster, and has 1 to 128 bytes. It is required.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// principal is the name under which a caller with this key signs in. It is required.
+	Principal string `protobuf:"bytes,2,opt,name=principal,proto3" json:"principal,omitempty"`
+	// hash is the SHA-256 of the secret's whole text, including "tmk_". It is required, and has 32 bytes.
 	Hash []byte `protobuf:"bytes,3,opt,name=hash,proto3" json:"hash,omitempty"`
-	// Absent for ever.
+	// lifetime is how long the key works, at most 20 years. If it is absent or 0, the key never expires.
 	Lifetime      *durationpb.Duration `protobuf:"bytes,4,opt,name=lifetime,proto3" json:"lifetime,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -441,14 +469,18 @@ func (x *CreateKey) GetLifetime() *durationpb.Duration {
 	return nil
 }
 
-// RotateKey gives a key a new secret.
+// RotateKey gives an API key a new secret, which the caller generates as described for CreateKey.
 type RotateKey struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Hash  []byte                 `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`
-	// How long the new secret works; 0 for ever. Without it, the new secret has the lifetime of the present one.
+	// name identifies the key to rotate. It is required.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// hash is the SHA-256 of the new secret's whole text, including "tmk_". It is required, and has 32 bytes.
+	Hash []byte `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`
+	// lifetime is how long the new secret works, at most 20 years. If it is 0, the secret never expires. If it is absent,
+	// the new secret gets the same lifetime as the current one.
 	Lifetime *durationpb.Duration `protobuf:"bytes,3,opt,name=lifetime,proto3" json:"lifetime,omitempty"`
-	// How long the old secret still works.
+	// overlap is how long the old secret continues to work, at most 20 years and never beyond its own expiry. If it is
+	// absent or 0, the old secret stops working at once.
 	Overlap       *durationpb.Duration `protobuf:"bytes,4,opt,name=overlap,proto3" json:"overlap,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -514,6 +546,8 @@ func (x *RotateKey) GetOverlap() *durationpb.Duration {
 
 type ChangeAccessRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
+	// A request that sets none of them fails with INVALID_ARGUMENT.
+	//
 	// Types that are valid to be assigned to Change:
 	//
 	//	*ChangeAccessRequest_Grant
@@ -643,39 +677,47 @@ type isChangeAccessRequest_Change interface {
 }
 
 type ChangeAccessRequest_Grant struct {
-	// Adds the verbs to the grant with the same subject, scope, exact, deny and participants.
+	// grant adds verbs to the stored grant that has the same subject, scope, exact, deny, participants and as_user. It
+	// creates the grant if there is none.
 	Grant *Grant `protobuf:"bytes,1,opt,name=grant,proto3,oneof"`
 }
 
 type ChangeAccessRequest_Revoke struct {
-	// Removes them from it. ACCESS_RECORD_NOT_FOUND unless it has all of them.
+	// revoke removes verbs from the stored grant that has the same subject, scope, exact, deny, participants and
+	// as_user. The call fails with ACCESS_RECORD_NOT_FOUND unless that grant has all the listed verbs.
 	Revoke *Grant `protobuf:"bytes,2,opt,name=revoke,proto3,oneof"`
 }
 
 type ChangeAccessRequest_AssignRole struct {
+	// assign_role gives a role to a principal. The change is idempotent.
 	AssignRole *RoleAssignment `protobuf:"bytes,3,opt,name=assign_role,json=assignRole,proto3,oneof"`
 }
 
 type ChangeAccessRequest_UnassignRole struct {
+	// unassign_role removes a role from a principal. The call fails with ACCESS_RECORD_NOT_FOUND if the principal does
+	// not have the role.
 	UnassignRole *RoleAssignment `protobuf:"bytes,4,opt,name=unassign_role,json=unassignRole,proto3,oneof"`
 }
 
 type ChangeAccessRequest_CreateKey struct {
+	// create_key adds an API key. The call fails with KEY_EXISTS if a key already has the name or the hash.
 	CreateKey *CreateKey `protobuf:"bytes,5,opt,name=create_key,json=createKey,proto3,oneof"`
 }
 
 type ChangeAccessRequest_RotateKey struct {
+	// rotate_key gives an API key a new secret. The call fails with ACCESS_RECORD_NOT_FOUND if no key has the name.
 	RotateKey *RotateKey `protobuf:"bytes,6,opt,name=rotate_key,json=rotateKey,proto3,oneof"`
 }
 
 type ChangeAccessRequest_RevokeKey struct {
-	// The name of a key.
+	// revoke_key is the name of an API key to delete. The call fails with ACCESS_RECORD_NOT_FOUND if no key has the
+	// name.
 	RevokeKey string `protobuf:"bytes,7,opt,name=revoke_key,json=revokeKey,proto3,oneof"`
 }
 
 type ChangeAccessRequest_RevokePrincipal struct {
-	// A principal. All credentials that it has now are refused, also on open streams. USER#DEVICE signs
-	// one device out for good.
+	// revoke_principal is the name of a principal whose current credentials the cluster refuses from now on, also on
+	// open streams. The form USER#DEVICE instead signs one device out permanently.
 	RevokePrincipal string `protobuf:"bytes,8,opt,name=revoke_principal,json=revokePrincipal,proto3,oneof"`
 }
 
@@ -697,11 +739,13 @@ func (*ChangeAccessRequest_RevokePrincipal) isChangeAccessRequest_Change() {}
 
 type ChangeAccessResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The members that have not confirmed the change. Each goes by its old rules until it has caught up.
+	// unconfirmed_members lists the ids of the members that have not confirmed the change. Each of them enforces the old
+	// rules until it has caught up. The list is empty if the change is in force on all members.
 	UnconfirmedMembers []string `protobuf:"bytes,1,rep,name=unconfirmed_members,json=unconfirmedMembers,proto3" json:"unconfirmed_members,omitempty"`
-	Position           []byte   `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// position is an opaque token for the change's place in the log. A session read with this position sees the change.
+	Position      []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ChangeAccessResponse) Reset() {
@@ -750,12 +794,17 @@ func (x *ChangeAccessResponse) GetPosition() []byte {
 
 type ListAccessRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Kind  AccessKind             `protobuf:"varint,1,opt,name=kind,proto3,enum=tidemark.v1.AccessKind" json:"kind,omitempty"`
-	// Only the grants of this subject, the key with this name, or the records of this principal.
+	// kind selects the kind of record to list. It is required.
+	Kind AccessKind `protobuf:"varint,1,opt,name=kind,proto3,enum=tidemark.v1.AccessKind" json:"kind,omitempty"`
+	// owner limits the list to the grants of this subject, the key with this name, or the role assignments or revocation
+	// of this principal. If it is empty, the list has all records of the kind.
 	Owner string `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
-	// 100 by default, at most 1,000.
-	PageSize      uint32       `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	PageToken     string       `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// page_size is the largest number of records on the page, at most 1,000. If it is 0, the limit is 100.
+	PageSize uint32 `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
+	// page_token is the next_page_token of the previous page, which must have had the same kind and owner. If it is
+	// empty, the call returns the first page.
+	PageToken string `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// consistency says how fresh the list must be. If it is absent, the read is linearizable.
 	Consistency   *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -826,8 +875,11 @@ func (x *ListAccessRequest) GetConsistency() *Consistency {
 	return nil
 }
 
+// AccessRecord is one stored fact about who may do what.
 type AccessRecord struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
+	// Every record in a response sets one of them, according to the kind in the request.
+	//
 	// Types that are valid to be assigned to Record:
 	//
 	//	*AccessRecord_Grant
@@ -917,18 +969,22 @@ type isAccessRecord_Record interface {
 }
 
 type AccessRecord_Grant struct {
+	// grant is set in a list of ACCESS_KIND_GRANTS.
 	Grant *Grant `protobuf:"bytes,1,opt,name=grant,proto3,oneof"`
 }
 
 type AccessRecord_RoleAssignment struct {
+	// role_assignment is set in a list of ACCESS_KIND_ROLE_ASSIGNMENTS.
 	RoleAssignment *RoleAssignment `protobuf:"bytes,2,opt,name=role_assignment,json=roleAssignment,proto3,oneof"`
 }
 
 type AccessRecord_Key struct {
+	// key is set in a list of ACCESS_KIND_KEYS.
 	Key *ApiKey `protobuf:"bytes,3,opt,name=key,proto3,oneof"`
 }
 
 type AccessRecord_Revocation struct {
+	// revocation is set in a list of ACCESS_KIND_REVOCATIONS.
 	Revocation *Revocation `protobuf:"bytes,4,opt,name=revocation,proto3,oneof"`
 }
 
@@ -941,10 +997,13 @@ func (*AccessRecord_Key) isAccessRecord_Record() {}
 func (*AccessRecord_Revocation) isAccessRecord_Record() {}
 
 type ListAccessResponse struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Records []*AccessRecord        `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
-	// Empty on the last page.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// records holds the page, sorted by the bytes of the subject, key name or principal. It is empty if nothing matches.
+	Records []*AccessRecord `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
+	// next_page_token is the opaque page_token for the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// position is an opaque token for the place in the log at which the page was read. A session read with this position
+	// sees at least the same state.
 	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1039,18 +1098,24 @@ func (*WhoAmIRequest) Descriptor() ([]byte, []int) {
 
 type WhoAmIResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Begins with "_" for a node, and for a caller without credentials.
+	// principal is the caller's name. It is "_node/" followed by the node's id for a node, and "_anonymous" for a caller
+	// without credentials.
 	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
-	// certificate, key, token, node or anonymous.
+	// method says how the caller has signed in: certificate, key, token or anonymous. For a caller that is itself a node,
+	// it is node or member.
 	Method string `protobuf:"bytes,2,opt,name=method,proto3" json:"method,omitempty"`
-	// The name of the API key.
+	// key is the name of the caller's API key. It is empty if the caller has not signed in with a key.
 	Key string `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
-	// Absent for never.
+	// expires_at is when the caller's credential expires. It is absent if the credential never expires.
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	Roles     []string               `protobuf:"bytes,5,rep,name=roles,proto3" json:"roles,omitempty"`
-	// The verbs that the caller has on the whole cluster.
+	// roles lists the roles that are assigned to the caller. It leaves out "everyone", and is empty if the caller has no
+	// other role.
+	Roles []string `protobuf:"bytes,5,rep,name=roles,proto3" json:"roles,omitempty"`
+	// verbs lists the verbs that the caller has on the whole cluster. It is empty if the caller has only grants with a
+	// scope, or none.
 	Verbs []string `protobuf:"bytes,6,rep,name=verbs,proto3" json:"verbs,omitempty"`
-	// The caller's devices that were signed out. A gateway gives them no session.
+	// signed_out_devices lists the names of the caller's devices that were signed out, without "USER#". A gateway gives
+	// these devices no session. The list is empty if there are none.
 	SignedOutDevices []string `protobuf:"bytes,7,rep,name=signed_out_devices,json=signedOutDevices,proto3" json:"signed_out_devices,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -1137,12 +1202,14 @@ func (x *WhoAmIResponse) GetSignedOutDevices() []string {
 
 type CanRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty for the caller. Only an admin may ask about another principal.
+	// principal is the name whose rights the call returns. If it is empty, the call returns the caller's own rights. Only
+	// an admin may ask about another principal.
 	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
-	// Empty for the whole cluster.
+	// timeline is the id of the timeline to ask about. If it is empty, the call returns the verbs on the whole cluster.
 	Timeline string `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The user, or USER#DEVICE, whom the principal would name in a read of the timeline. In a conversation, the answer
-	// then has that user's participation.
+	// reader is the user, or USER#DEVICE, whom the principal would name in a read of the timeline. In a conversation, the
+	// response then describes that user's participation. The field needs timeline. If it is empty, the response describes
+	// the principal's own participation.
 	Reader        string `protobuf:"bytes,3,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1201,16 +1268,18 @@ func (x *CanRequest) GetReader() string {
 
 type CanResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Those that hold whether or not the principal is a participant.
+	// verbs lists the verbs that the principal has whether or not it is a participant. It is empty if there are none.
 	Verbs []string `protobuf:"bytes,1,rep,name=verbs,proto3" json:"verbs,omitempty"`
-	// Those of the grants for participants. They hold only as far as the role in participant goes, and only from its
-	// first_seq_id on.
+	// participant_verbs lists the verbs that depend on being a participant. They apply only if participant is present,
+	// only as far as its role allows, and only from its first_seq_id on. The list is empty if no such grant applies.
 	ParticipantVerbs []string `protobuf:"bytes,2,rep,name=participant_verbs,json=participantVerbs,proto3" json:"participant_verbs,omitempty"`
-	// Present if there are such grants, and the principal is a participant.
+	// participant describes the participation of the principal, or of the request's reader. It is absent if
+	// participant_verbs is empty, or if that user is not a participant.
 	Participant *Participant `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
-	// With participant: it may see only its own cursors.
+	// private_read_marks is true if the participant may see only its own cursors. It is false if participant is absent.
 	PrivateReadMarks bool `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
-	// With participant: it has the role reader in a channel, and must learn nothing about the other participants.
+	// subscriber is true if the participant has the role reader in a channel, and must therefore learn nothing about the
+	// other participants. It is false if participant is absent.
 	Subscriber    bool `protobuf:"varint,5,opt,name=subscriber,proto3" json:"subscriber,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1282,14 +1351,21 @@ func (x *CanResponse) GetSubscriber() bool {
 }
 
 type RecordRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	MessageId     string                 `protobuf:"bytes,1,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	Who           string                 `protobuf:"bytes,2,opt,name=who,proto3" json:"who,omitempty"`
-	How           string                 `protobuf:"bytes,3,opt,name=how,proto3" json:"how,omitempty"`
-	From          string                 `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
-	Action        string                 `protobuf:"bytes,5,opt,name=action,proto3" json:"action,omitempty"`
-	Detail        string                 `protobuf:"bytes,6,opt,name=detail,proto3" json:"detail,omitempty"`
-	Outcome       string                 `protobuf:"bytes,7,opt,name=outcome,proto3" json:"outcome,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// message_id becomes the message id of the record in the audit trail, which makes a retry idempotent. It is required.
+	MessageId string `protobuf:"bytes,1,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
+	// who is the principal that has performed the act. It becomes the sender of the record.
+	Who string `protobuf:"bytes,2,opt,name=who,proto3" json:"who,omitempty"`
+	// how is the kind of credential with which the principal signed in, such as key or certificate.
+	How string `protobuf:"bytes,3,opt,name=how,proto3" json:"how,omitempty"`
+	// from is the network address of the principal. It is empty if the address is unknown.
+	From string `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
+	// action is the name of the act, such as member.drain. It becomes the type of the record.
+	Action string `protobuf:"bytes,5,opt,name=action,proto3" json:"action,omitempty"`
+	// detail says in words what the act was about. It becomes part of the record's payload.
+	Detail string `protobuf:"bytes,6,opt,name=detail,proto3" json:"detail,omitempty"`
+	// outcome says how the act has ended: done, refused, failed, unknown or begun.
+	Outcome       string `protobuf:"bytes,7,opt,name=outcome,proto3" json:"outcome,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

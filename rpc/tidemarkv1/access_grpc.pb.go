@@ -32,22 +32,24 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AccessService says who may do what; see docs/reference/access.md.
+// AccessService manages who may do what; see docs/reference/access.md.
 //
-// A caller proves who it is by the certificate of its connection, or by the metadata
+// A caller proves its name, the principal, by the certificate of its connection. It can instead send the metadata
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceClient interface {
-	// ChangeAccess makes one change. It needs the verb admin. It returns when the
-	// change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
-	// sign-out on that user is enough.
+	// ChangeAccess makes one change to the grants, roles, API keys or revocations. It returns when the change is in force
+	// on all members that the leader reaches, or after waiting about a second for them. It needs the verb admin. For
+	// revoke_principal of an end user, the verb sign-out on that user is enough.
 	ChangeAccess(ctx context.Context, in *ChangeAccessRequest, opts ...grpc.CallOption) (*ChangeAccessResponse, error)
-	// ListAccess lists grants, role assignments, keys or revocations. It needs the verb admin.
+	// ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb admin.
 	ListAccess(ctx context.Context, in *ListAccessRequest, opts ...grpc.CallOption) (*ListAccessResponse, error)
-	// WhoAmI says who the node takes the caller for.
+	// WhoAmI returns the identity under which the node has authenticated the caller. It needs no grant.
 	WhoAmI(ctx context.Context, in *WhoAmIRequest, opts ...grpc.CallOption) (*WhoAmIResponse, error)
-	// Can returns the verbs that a principal has on a timeline, or on the cluster.
+	// Can returns the verbs that a principal has on a timeline, or on the whole cluster. It is linearizable. A caller
+	// needs no grant to ask about itself.
 	Can(ctx context.Context, in *CanRequest, opts ...grpc.CallOption) (*CanResponse, error)
-	// Record is how a member has the leader append to the audit trail. Nobody else may call it.
+	// Record has the leader append an administrative act of another member to the audit trail. Only members of the
+	// cluster may call it.
 	Record(ctx context.Context, in *RecordRequest, opts ...grpc.CallOption) (*RecordResponse, error)
 }
 
@@ -113,22 +115,24 @@ func (c *accessServiceClient) Record(ctx context.Context, in *RecordRequest, opt
 // All implementations must embed UnimplementedAccessServiceServer
 // for forward compatibility.
 //
-// AccessService says who may do what; see docs/reference/access.md.
+// AccessService manages who may do what; see docs/reference/access.md.
 //
-// A caller proves who it is by the certificate of its connection, or by the metadata
+// A caller proves its name, the principal, by the certificate of its connection. It can instead send the metadata
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceServer interface {
-	// ChangeAccess makes one change. It needs the verb admin. It returns when the
-	// change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
-	// sign-out on that user is enough.
+	// ChangeAccess makes one change to the grants, roles, API keys or revocations. It returns when the change is in force
+	// on all members that the leader reaches, or after waiting about a second for them. It needs the verb admin. For
+	// revoke_principal of an end user, the verb sign-out on that user is enough.
 	ChangeAccess(context.Context, *ChangeAccessRequest) (*ChangeAccessResponse, error)
-	// ListAccess lists grants, role assignments, keys or revocations. It needs the verb admin.
+	// ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb admin.
 	ListAccess(context.Context, *ListAccessRequest) (*ListAccessResponse, error)
-	// WhoAmI says who the node takes the caller for.
+	// WhoAmI returns the identity under which the node has authenticated the caller. It needs no grant.
 	WhoAmI(context.Context, *WhoAmIRequest) (*WhoAmIResponse, error)
-	// Can returns the verbs that a principal has on a timeline, or on the cluster.
+	// Can returns the verbs that a principal has on a timeline, or on the whole cluster. It is linearizable. A caller
+	// needs no grant to ask about itself.
 	Can(context.Context, *CanRequest) (*CanResponse, error)
-	// Record is how a member has the leader append to the audit trail. Nobody else may call it.
+	// Record has the leader append an administrative act of another member to the audit trail. Only members of the
+	// cluster may call it.
 	Record(context.Context, *RecordRequest) (*RecordResponse, error)
 	mustEmbedUnimplementedAccessServiceServer()
 }

@@ -61,23 +61,33 @@ func (*GetArchiveStatusRequest) Descriptor() ([]byte, []int) {
 
 type GetArchiveStatusResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Of the cluster, as far as the node has applied: its runs, their entries, and the bytes of their objects.
-	Runs        uint64 `protobuf:"varint,1,opt,name=runs,proto3" json:"runs,omitempty"`
-	Entries     uint64 `protobuf:"varint,2,opt,name=entries,proto3" json:"entries,omitempty"`
+	// runs is the number of the cluster's runs in the archive, as far as the answering node has applied the log. It is 0
+	// if nothing is archived.
+	Runs uint64 `protobuf:"varint,1,opt,name=runs,proto3" json:"runs,omitempty"`
+	// entries is the number of timeline entries in all archived runs.
+	Entries uint64 `protobuf:"varint,2,opt,name=entries,proto3" json:"entries,omitempty"`
+	// stored_bytes is the total size in bytes of the objects of all archived runs.
 	StoredBytes uint64 `protobuf:"varint,3,opt,name=stored_bytes,json=storedBytes,proto3" json:"stored_bytes,omitempty"`
-	// Objects that no run has any more, and that wait for their deletion.
+	// garbage_objects is the number of objects that no longer belong to a run, and are waiting to be deleted.
 	GarbageObjects uint64 `protobuf:"varint,4,opt,name=garbage_objects,json=garbageObjects,proto3" json:"garbage_objects,omitempty"`
-	// The clusters that have written objects, the oldest first. The leader adds all others that it finds in its location.
+	// owners lists the clusters that have written objects, the oldest first. For a caller with the verb admin, audit or
+	// member, the leader adds all other clusters that it finds in the archive's location. The list is empty if no owner
+	// is known.
 	Owners []*ArchiveOwner `protobuf:"bytes,5,rep,name=owners,proto3" json:"owners,omitempty"`
-	// How many policies have archive_after.
-	Policies    uint32                 `protobuf:"varint,6,opt,name=policies,proto3" json:"policies,omitempty"`
+	// policies is the number of retention policies that set archive_after. If it is 0, the cluster archives nothing new.
+	Policies uint32 `protobuf:"varint,6,opt,name=policies,proto3" json:"policies,omitempty"`
+	// cluster_time is the current time of the cluster clock.
 	ClusterTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=cluster_time,json=clusterTime,proto3" json:"cluster_time,omitempty"`
-	Node        *ArchiveNode           `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`
-	// The cluster was restored or recovered, and only reads the archive until ClaimArchive or AdoptArchive.
+	// node describes how the archive works for the answering node.
+	Node *ArchiveNode `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`
+	// unclaimed is true if the cluster was restored or recovered, and only reads the archive until ClaimArchive or
+	// AdoptArchive is called.
 	Unclaimed bool `protobuf:"varint,9,opt,name=unclaimed,proto3" json:"unclaimed,omitempty"`
-	// When all runs were last compared with a listing of the location; absent if never.
+	// compared_at is when the leader last compared all runs with a listing of the object store. It is absent if that has
+	// never happened.
 	ComparedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=compared_at,json=comparedAt,proto3" json:"compared_at,omitempty"`
-	// The runs whose objects that listing lacked, or had with another size.
+	// missing_objects is the number of runs whose objects were missing, or had the wrong size, in the last comparison
+	// with a listing of the object store. It is 0 if there were none, or if no comparison has run.
 	MissingObjects uint64 `protobuf:"varint,11,opt,name=missing_objects,json=missingObjects,proto3" json:"missing_objects,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -190,25 +200,32 @@ func (x *GetArchiveStatusResponse) GetMissingObjects() uint64 {
 	return 0
 }
 
-// ArchiveOwner is a cluster that has written objects. A restore or a recovery makes another one.
+// ArchiveOwner describes a cluster that has written objects to the archive. A restored or recovered cluster counts as a
+// new owner.
 type ArchiveOwner struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// CLUSTER_ID.NUMBER, with which the names of its objects begin. The number is the epoch, or random for a recovered or
-	// copied cluster.
+	// id has the form CLUSTER_ID.NUMBER, and is the prefix of the names of the owner's objects. NUMBER is the cluster's
+	// epoch, or a random number for a recovered or copied cluster.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// It is the cluster that answers.
+	// own is true if the owner is the answering cluster.
 	Own bool `protobuf:"varint,2,opt,name=own,proto3" json:"own,omitempty"`
-	// Absent unless AdoptArchive has named it.
+	// adopted_at is when AdoptArchive was called for this owner. It is absent if the owner is not adopted.
 	AdoptedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=adopted_at,json=adoptedAt,proto3" json:"adopted_at,omitempty"`
-	// Since when its oldest garbage waits; absent if it has none.
+	// garbage_since is when the oldest of the owner's undeleted garbage became garbage. It is absent if the owner has no
+	// garbage.
 	GarbageSince *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=garbage_since,json=garbageSince,proto3" json:"garbage_since,omitempty"`
-	// When that is due for deletion, by the grace of the node that is asked. Absent for an owner that must be adopted.
+	// deletion_due_at is when the owner's oldest garbage is due for deletion, by the grace period of the answering node.
+	// It is absent if the owner has no garbage, or is another cluster that is not adopted.
 	DeletionDueAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=deletion_due_at,json=deletionDueAt,proto3" json:"deletion_due_at,omitempty"`
-	// This cluster does not descend from it, and needs none of its objects.
+	// foreign is true if the answering cluster does not descend from the owner, and needs none of its objects.
 	Foreign bool `protobuf:"varint,6,opt,name=foreign,proto3" json:"foreign,omitempty"`
-	// Of the leader, for other owners: when it last wrote its marker, and whether the next one is overdue.
-	WrittenAt     *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
-	Silent        bool                   `protobuf:"varint,8,opt,name=silent,proto3" json:"silent,omitempty"`
+	// written_at is when another owner last renewed its marker, the object by which it shows that it is still running. It
+	// is absent if no marker is known. Only the leader reports it, and only to a caller with the verb admin, audit or
+	// member.
+	WrittenAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
+	// silent is true if another owner is overdue in renewing its marker object, and has therefore probably stopped. Only
+	// the leader reports it, and only to a caller with the verb admin, audit or member.
+	Silent        bool `protobuf:"varint,8,opt,name=silent,proto3" json:"silent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -299,30 +316,42 @@ func (x *ArchiveOwner) GetSilent() bool {
 	return false
 }
 
-// ArchiveNode is how the archive works for one node.
+// ArchiveNode describes how the archive works for one node.
 type ArchiveNode struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	Leader bool                   `protobuf:"varint,2,opt,name=leader,proto3" json:"leader,omitempty"`
-	// It was started with an archive.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the node.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// leader is true if the node is the leader.
+	Leader bool `protobuf:"varint,2,opt,name=leader,proto3" json:"leader,omitempty"`
+	// configured is true if the node was started with --archive.
 	Configured bool `protobuf:"varint,3,opt,name=configured,proto3" json:"configured,omitempty"`
-	// Such as s3://bucket/prefix. Only for callers with the verb admin, audit or member.
+	// location is the address of the archive, such as s3://bucket/prefix. It is empty if the node has no archive, or if
+	// the caller has none of the verbs admin, audit and member.
 	Location string `protobuf:"bytes,4,opt,name=location,proto3" json:"location,omitempty"`
-	// How long garbage stays while this node leads.
+	// grace is how long garbage is kept before its deletion while this node is the leader. It is absent if the node has
+	// no archive.
 	Grace *durationpb.Duration `protobuf:"bytes,5,opt,name=grace,proto3" json:"grace,omitempty"`
-	// When the failures began, and the time of the last one. Both are absent if it has worked since.
+	// failing_since is when the node's current series of archive failures began. It is absent if the archive works.
 	FailingSince *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=failing_since,json=failingSince,proto3" json:"failing_since,omitempty"`
+	// last_failed_at is the time of the latest failure in the current series. It is absent if the archive works.
 	LastFailedAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=last_failed_at,json=lastFailedAt,proto3" json:"last_failed_at,omitempty"`
-	// The last failure. Only for those who see the location.
+	// failure is the error text of the latest failure. It is empty if the archive works, or if the caller has none of the
+	// verbs admin, audit and member.
 	Failure string `protobuf:"bytes,8,opt,name=failure,proto3" json:"failure,omitempty"`
-	// Of the leader: timelines that it has yet to look at.
+	// waiting_timelines is the number of timelines that the leader still has to check for entries to archive. It is 0 on
+	// a follower.
 	WaitingTimelines uint64 `protobuf:"varint,9,opt,name=waiting_timelines,json=waitingTimelines,proto3" json:"waiting_timelines,omitempty"`
-	CacheBytes       uint64 `protobuf:"varint,10,opt,name=cache_bytes,json=cacheBytes,proto3" json:"cache_bytes,omitempty"`
-	// These count since the node's start. Damaged reads met a lost or damaged object.
-	ArchivedRuns   uint64 `protobuf:"varint,11,opt,name=archived_runs,json=archivedRuns,proto3" json:"archived_runs,omitempty"`
-	ThawedRuns     uint64 `protobuf:"varint,12,opt,name=thawed_runs,json=thawedRuns,proto3" json:"thawed_runs,omitempty"`
-	DamagedReads   uint64 `protobuf:"varint,13,opt,name=damaged_reads,json=damagedReads,proto3" json:"damaged_reads,omitempty"`
-	Requests       uint64 `protobuf:"varint,14,opt,name=requests,proto3" json:"requests,omitempty"`
+	// cache_bytes is the size in bytes of the archived data in the node's cache.
+	CacheBytes uint64 `protobuf:"varint,10,opt,name=cache_bytes,json=cacheBytes,proto3" json:"cache_bytes,omitempty"`
+	// archived_runs is the number of runs that the node has moved to the archive since it started.
+	ArchivedRuns uint64 `protobuf:"varint,11,opt,name=archived_runs,json=archivedRuns,proto3" json:"archived_runs,omitempty"`
+	// thawed_runs is the number of runs that the node has brought back from the archive since it started.
+	ThawedRuns uint64 `protobuf:"varint,12,opt,name=thawed_runs,json=thawedRuns,proto3" json:"thawed_runs,omitempty"`
+	// damaged_reads is the number of reads that have met a lost or damaged object since the node started.
+	DamagedReads uint64 `protobuf:"varint,13,opt,name=damaged_reads,json=damagedReads,proto3" json:"damaged_reads,omitempty"`
+	// requests is the number of requests that the node has sent to the object store since it started.
+	Requests uint64 `protobuf:"varint,14,opt,name=requests,proto3" json:"requests,omitempty"`
+	// failed_requests is the number of requests to the object store that have failed since the node started.
 	FailedRequests uint64 `protobuf:"varint,15,opt,name=failed_requests,json=failedRequests,proto3" json:"failed_requests,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -465,9 +494,11 @@ func (x *ArchiveNode) GetFailedRequests() uint64 {
 
 type VerifyArchiveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// What ids of timelines start with; empty for all.
+	// prefix limits the check to the timelines whose ids begin with it. If it is empty, the call checks the runs of all
+	// timelines.
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// From the step before, at any node; empty for the first.
+	// page_token is the next_page_token of the previous step, which must have had the same prefix. Any node accepts it.
+	// If it is empty, the call begins with the first run.
 	PageToken     string `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -518,8 +549,9 @@ func (x *VerifyArchiveRequest) GetPageToken() string {
 }
 
 type VerifyArchiveResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Step          *ArchiveStep           `protobuf:"bytes,1,opt,name=step,proto3" json:"step,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// step reports the runs that this call has checked, and where the next call continues.
+	Step          *ArchiveStep `protobuf:"bytes,1,opt,name=step,proto3" json:"step,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -563,8 +595,11 @@ func (x *VerifyArchiveResponse) GetStep() *ArchiveStep {
 
 type ThawArchiveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// As in VerifyArchiveRequest.
-	Prefix        string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// prefix limits the call to the timelines whose ids begin with it. If it is empty, the call brings back the runs of
+	// all timelines.
+	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// page_token is the next_page_token of the previous step, which must have had the same prefix. Any node accepts it.
+	// If it is empty, the call begins with the first run.
 	PageToken     string `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -615,8 +650,9 @@ func (x *ThawArchiveRequest) GetPageToken() string {
 }
 
 type ThawArchiveResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Step          *ArchiveStep           `protobuf:"bytes,1,opt,name=step,proto3" json:"step,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// step reports the runs that this call has brought back, and where the next call continues.
+	Step          *ArchiveStep `protobuf:"bytes,1,opt,name=step,proto3" json:"step,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -658,19 +694,24 @@ func (x *ThawArchiveResponse) GetStep() *ArchiveStep {
 	return nil
 }
 
-// ArchiveStep is one step of a walk over the runs. It may have none although more follow.
+// ArchiveStep is the result of one call of VerifyArchive or ThawArchive. A step can have no runs although more steps
+// follow, so continue until next_page_token is empty.
 type ArchiveStep struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The runs that were found intact, or thawed; their entries, and the bytes of their objects.
-	Runs        uint64 `protobuf:"varint,1,opt,name=runs,proto3" json:"runs,omitempty"`
-	Entries     uint64 `protobuf:"varint,2,opt,name=entries,proto3" json:"entries,omitempty"`
+	// runs is the number of runs that the step has found intact, or has brought back to the nodes.
+	Runs uint64 `protobuf:"varint,1,opt,name=runs,proto3" json:"runs,omitempty"`
+	// entries is the number of timeline entries in the runs that the step has found intact or brought back.
+	Entries uint64 `protobuf:"varint,2,opt,name=entries,proto3" json:"entries,omitempty"`
+	// stored_bytes is the total size in bytes of the objects of the runs that the step has found intact or brought back.
 	StoredBytes uint64 `protobuf:"varint,3,opt,name=stored_bytes,json=storedBytes,proto3" json:"stored_bytes,omitempty"`
-	// The other runs of the step.
+	// damaged lists the runs of the step whose objects are lost or damaged. It is empty if there are none.
 	Damaged []*DamagedRun `protobuf:"bytes,4,rep,name=damaged,proto3" json:"damaged,omitempty"`
-	// For a progress bar: the runs that the step has gone past, and all that there were before it, whatever their prefix.
+	// passed_runs is the number of runs that the step has scanned, including those that do not match the prefix. For a
+	// progress bar, add it up over the steps and compare the sum with total_runs of the first step.
 	PassedRuns uint64 `protobuf:"varint,5,opt,name=passed_runs,json=passedRuns,proto3" json:"passed_runs,omitempty"`
-	TotalRuns  uint64 `protobuf:"varint,6,opt,name=total_runs,json=totalRuns,proto3" json:"total_runs,omitempty"`
-	// Empty after the last step.
+	// total_runs is the number of runs that the whole archive had when the step began, regardless of the prefix.
+	TotalRuns uint64 `protobuf:"varint,6,opt,name=total_runs,json=totalRuns,proto3" json:"total_runs,omitempty"`
+	// next_page_token is the opaque page_token for the next step. It is empty after the last step.
 	NextPageToken string `protobuf:"bytes,7,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -755,15 +796,18 @@ func (x *ArchiveStep) GetNextPageToken() string {
 	return ""
 }
 
-// DamagedRun is a run whose object is lost or damaged.
+// DamagedRun describes a run, a range of archived entries of one timeline, whose object is lost or damaged.
 type DamagedRun struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Timeline   string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	FirstSeqId uint64                 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	LastSeqId  uint64                 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// The name of the object, below the location.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to which the run belongs.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// first_seq_id is the SeqId of the run's first entry.
+	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// last_seq_id is the SeqId of the run's last entry, inclusive.
+	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// object is the name of the run's object, relative to the archive's location. GiveUpRun takes this name.
 	Object string `protobuf:"bytes,4,opt,name=object,proto3" json:"object,omitempty"`
-	// What is wrong with it, for people.
+	// problem says what is wrong with the object. The text is for people, not for programs.
 	Problem       string `protobuf:"bytes,5,opt,name=problem,proto3" json:"problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -836,7 +880,7 @@ func (x *DamagedRun) GetProblem() string {
 
 type GiveUpRunRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// As in DamagedRun.
+	// object is the name of the run's object, as VerifyArchive reports it in DamagedRun.object. It is required.
 	Object        string `protobuf:"bytes,1,opt,name=object,proto3" json:"object,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -880,11 +924,15 @@ func (x *GiveUpRunRequest) GetObject() string {
 }
 
 type GiveUpRunResponse struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Timeline   string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	FirstSeqId uint64                 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	LastSeqId  uint64                 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// The leader still had the entries in its cache. They are back in the nodes' stores, and nothing is lost.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to which the run belonged.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// first_seq_id is the SeqId of the run's first entry.
+	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// last_seq_id is the SeqId of the run's last entry, inclusive.
+	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// recovered is true if the leader still had the entries in its cache. They are then back in the nodes' stores, and
+	// nothing is lost. If it is false, the entries read as lost.
 	Recovered     bool `protobuf:"varint,4,opt,name=recovered,proto3" json:"recovered,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -950,11 +998,13 @@ func (x *GiveUpRunResponse) GetRecovered() bool {
 
 type CollectArchiveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Names the collection: 1 to 64 bytes. A leader that does not know it begins it. It runs one at a time, and gives one
-	// up that it was not asked of for ten seconds.
+	// collection_id is a name of 1 to 64 bytes that the caller chooses for the collection. It is required. A leader that
+	// does not know the name starts a new collection. The leader runs one collection at a time, and cancels it after ten
+	// seconds without a call.
 	CollectionId string `protobuf:"bytes,1,opt,name=collection_id,json=collectionId,proto3" json:"collection_id,omitempty"`
-	// Absent for that of the leader; 0 deletes all garbage. A backup that is older than the grace may lose archived
-	// messages.
+	// grace is the age from which garbage is deleted, and must be the same in all calls of a collection. If it is 0, all
+	// garbage is deleted. If it is absent, the leader's own grace period applies. A backup that is older than grace may
+	// lose archived messages.
 	Grace         *durationpb.Duration `protobuf:"bytes,2,opt,name=grace,proto3" json:"grace,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1006,14 +1056,18 @@ func (x *CollectArchiveRequest) GetGrace() *durationpb.Duration {
 
 type CollectArchiveResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Done  bool                   `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`
-	// So far, at this leader: the objects that were listed, the orphans among them, and the garbage that was deleted.
-	ListedObjects  uint64 `protobuf:"varint,2,opt,name=listed_objects,json=listedObjects,proto3" json:"listed_objects,omitempty"`
-	Orphans        uint64 `protobuf:"varint,3,opt,name=orphans,proto3" json:"orphans,omitempty"`
+	// done is true if the collection has finished. If it is false, repeat the call.
+	Done bool `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`
+	// listed_objects is the number of objects that the collection has listed so far on this leader.
+	ListedObjects uint64 `protobuf:"varint,2,opt,name=listed_objects,json=listedObjects,proto3" json:"listed_objects,omitempty"`
+	// orphans is the number of listed objects that belonged to no run, and that the collection has marked as garbage.
+	Orphans uint64 `protobuf:"varint,3,opt,name=orphans,proto3" json:"orphans,omitempty"`
+	// deleted_objects is the number of garbage objects that the collection has deleted so far on this leader.
 	DeletedObjects uint64 `protobuf:"varint,4,opt,name=deleted_objects,json=deletedObjects,proto3" json:"deleted_objects,omitempty"`
-	// The garbage that is left.
+	// garbage_objects is the number of garbage objects that are not deleted yet.
 	GarbageObjects uint64 `protobuf:"varint,5,opt,name=garbage_objects,json=garbageObjects,proto3" json:"garbage_objects,omitempty"`
-	// The leader that counts. Another one begins at 0.
+	// node_id is the id of the leader that runs the collection. After a change of leader, the collection and its counts
+	// start again from 0.
 	NodeId        string `protobuf:"bytes,6,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1129,7 +1183,7 @@ func (*ClaimArchiveRequest) Descriptor() ([]byte, []int) {
 
 type ClaimArchiveResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The id of the ArchiveOwner as which the cluster writes.
+	// owner is the ArchiveOwner.id under which the cluster writes to the archive.
 	Owner         string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1174,8 +1228,9 @@ func (x *ClaimArchiveResponse) GetOwner() string {
 
 type AdoptArchiveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The id of an ArchiveOwner. That of the cluster itself says that the leader's archive is the right one, although the
-	// cluster's marker is missing or old there.
+	// owner is the ArchiveOwner.id of the cluster that no longer exists. It is required. The cluster's own id instead
+	// confirms that the leader's archive location is the right one, although the cluster's marker object there is missing
+	// or old.
 	Owner         string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -34,30 +34,34 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-// there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
+// ArchiveService lets operators manage the archive, which is an object store that holds old messages in place of the
+// nodes. Policy.archive_after moves messages there in runs. A run is a range of consecutive entries of one timeline,
+// stored as one object. Any node accepts these calls. See docs/operate/archive.md.
 type ArchiveServiceClient interface {
-	// Says what is archived, and how the archive works for the node that is asked. It makes no request to the object
-	// store, and needs no leader.
+	// GetArchiveStatus returns what is archived, and how well the archive works for the answering node. It sends no
+	// request to the object store, and needs neither a leader nor a grant.
 	GetArchiveStatus(ctx context.Context, in *GetArchiveStatusRequest, opts ...grpc.CallOption) (*GetArchiveStatusResponse, error)
-	// Reads the objects of the next runs, past the cache, and recomputes their digest chains. It needs the verb audit.
-	// ARCHIVE_UNAVAILABLE says that it could not tell.
+	// VerifyArchive checks one page of runs. It reads their objects from the object store, bypassing the cache, and
+	// recomputes their digest chains. It fails with ARCHIVE_UNAVAILABLE if it cannot tell whether an object is intact. It
+	// needs the verb audit.
 	VerifyArchive(ctx context.Context, in *VerifyArchiveRequest, opts ...grpc.CallOption) (*VerifyArchiveResponse, error)
-	// Brings the next runs back into the nodes' stores. Their objects become garbage. It refuses a timeline that a
-	// policy would archive again, and needs the verb admin.
+	// ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
+	// deletes after the grace period. The call refuses a timeline that a policy would archive again. It needs the verb
+	// admin.
 	ThawArchive(ctx context.Context, in *ThawArchiveRequest, opts ...grpc.CallOption) (*ThawArchiveResponse, error)
-	// Compares all objects of the cluster with its runs, makes those garbage that no run has, and deletes the garbage that
-	// is older than a grace. The answer comes when that is done, or after a second: repeat the call until it is done. It
-	// needs the verb admin.
+	// CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
+	// garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
+	// or after a second. Repeat it with the same collection_id until the response has done. It needs the verb admin.
 	CollectArchive(ctx context.Context, in *CollectArchiveRequest, opts ...grpc.CallOption) (*CollectArchiveResponse, error)
-	// Allows a restored, recovered or copied cluster to write to its archive, under a name of its own. Until then it only
-	// reads. It needs the verb admin.
+	// ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
+	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.
 	ClaimArchive(ctx context.Context, in *ClaimArchiveRequest, opts ...grpc.CallOption) (*ClaimArchiveResponse, error)
-	// Says that another owner is gone, so that this cluster deletes those of its objects that it does not need. It
-	// includes ClaimArchive, and needs the verb admin.
+	// AdoptArchive declares that another cluster that wrote to the archive no longer exists. This cluster then deletes
+	// those of the other's objects that it does not need. The call includes ClaimArchive, is idempotent, and needs the
+	// verb admin.
 	AdoptArchive(ctx context.Context, in *AdoptArchiveRequest, opts ...grpc.CallOption) (*AdoptArchiveResponse, error)
-	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
-	// refuses an intact object, and needs the verb admin.
+	// GiveUpRun abandons a run whose object is lost or damaged. The run's entries read as lost from then on, and the
+	// object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb admin.
 	GiveUpRun(ctx context.Context, in *GiveUpRunRequest, opts ...grpc.CallOption) (*GiveUpRunResponse, error)
 }
 
@@ -143,30 +147,34 @@ func (c *archiveServiceClient) GiveUpRun(ctx context.Context, in *GiveUpRunReque
 // All implementations must embed UnimplementedArchiveServiceServer
 // for forward compatibility.
 //
-// ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-// there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
+// ArchiveService lets operators manage the archive, which is an object store that holds old messages in place of the
+// nodes. Policy.archive_after moves messages there in runs. A run is a range of consecutive entries of one timeline,
+// stored as one object. Any node accepts these calls. See docs/operate/archive.md.
 type ArchiveServiceServer interface {
-	// Says what is archived, and how the archive works for the node that is asked. It makes no request to the object
-	// store, and needs no leader.
+	// GetArchiveStatus returns what is archived, and how well the archive works for the answering node. It sends no
+	// request to the object store, and needs neither a leader nor a grant.
 	GetArchiveStatus(context.Context, *GetArchiveStatusRequest) (*GetArchiveStatusResponse, error)
-	// Reads the objects of the next runs, past the cache, and recomputes their digest chains. It needs the verb audit.
-	// ARCHIVE_UNAVAILABLE says that it could not tell.
+	// VerifyArchive checks one page of runs. It reads their objects from the object store, bypassing the cache, and
+	// recomputes their digest chains. It fails with ARCHIVE_UNAVAILABLE if it cannot tell whether an object is intact. It
+	// needs the verb audit.
 	VerifyArchive(context.Context, *VerifyArchiveRequest) (*VerifyArchiveResponse, error)
-	// Brings the next runs back into the nodes' stores. Their objects become garbage. It refuses a timeline that a
-	// policy would archive again, and needs the verb admin.
+	// ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
+	// deletes after the grace period. The call refuses a timeline that a policy would archive again. It needs the verb
+	// admin.
 	ThawArchive(context.Context, *ThawArchiveRequest) (*ThawArchiveResponse, error)
-	// Compares all objects of the cluster with its runs, makes those garbage that no run has, and deletes the garbage that
-	// is older than a grace. The answer comes when that is done, or after a second: repeat the call until it is done. It
-	// needs the verb admin.
+	// CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
+	// garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
+	// or after a second. Repeat it with the same collection_id until the response has done. It needs the verb admin.
 	CollectArchive(context.Context, *CollectArchiveRequest) (*CollectArchiveResponse, error)
-	// Allows a restored, recovered or copied cluster to write to its archive, under a name of its own. Until then it only
-	// reads. It needs the verb admin.
+	// ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
+	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.
 	ClaimArchive(context.Context, *ClaimArchiveRequest) (*ClaimArchiveResponse, error)
-	// Says that another owner is gone, so that this cluster deletes those of its objects that it does not need. It
-	// includes ClaimArchive, and needs the verb admin.
+	// AdoptArchive declares that another cluster that wrote to the archive no longer exists. This cluster then deletes
+	// those of the other's objects that it does not need. The call includes ClaimArchive, is idempotent, and needs the
+	// verb admin.
 	AdoptArchive(context.Context, *AdoptArchiveRequest) (*AdoptArchiveResponse, error)
-	// Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
-	// refuses an intact object, and needs the verb admin.
+	// GiveUpRun abandons a run whose object is lost or damaged. The run's entries read as lost from then on, and the
+	// object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb admin.
 	GiveUpRun(context.Context, *GiveUpRunRequest) (*GiveUpRunResponse, error)
 	mustEmbedUnimplementedArchiveServiceServer()
 }

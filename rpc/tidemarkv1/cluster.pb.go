@@ -23,12 +23,16 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// MemberRole says whether a member votes.
 type MemberRole int32
 
 const (
+	// MEMBER_ROLE_UNSPECIFIED never occurs in a response.
 	MemberRole_MEMBER_ROLE_UNSPECIFIED MemberRole = 0
-	MemberRole_MEMBER_ROLE_VOTER       MemberRole = 1
-	MemberRole_MEMBER_ROLE_NON_VOTER   MemberRole = 2
+	// MEMBER_ROLE_VOTER votes in elections and counts towards the quorum.
+	MemberRole_MEMBER_ROLE_VOTER MemberRole = 1
+	// MEMBER_ROLE_NON_VOTER receives the log, but neither votes nor counts towards the quorum.
+	MemberRole_MEMBER_ROLE_NON_VOTER MemberRole = 2
 )
 
 // Enum value maps for MemberRole.
@@ -72,15 +76,20 @@ func (MemberRole) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{0}
 }
 
+// BackupEvent says what a call of ReportBackup reports.
 type BackupEvent int32
 
 const (
+	// BACKUP_EVENT_UNSPECIFIED is not valid in a request.
 	BackupEvent_BACKUP_EVENT_UNSPECIFIED BackupEvent = 0
-	BackupEvent_BACKUP_EVENT_BEGUN       BackupEvent = 1
-	// The backup is durable, and is not stale.
+	// BACKUP_EVENT_BEGUN reports that a backup has started.
+	BackupEvent_BACKUP_EVENT_BEGUN BackupEvent = 1
+	// BACKUP_EVENT_STORED reports that a backup is stored durably. Do not report it for a backup that was taken with
+	// allow_stale.
 	BackupEvent_BACKUP_EVENT_STORED BackupEvent = 2
+	// BACKUP_EVENT_FAILED reports that a backup has failed.
 	BackupEvent_BACKUP_EVENT_FAILED BackupEvent = 3
-	// The schedule runs no more, and is not overdue from now on.
+	// BACKUP_EVENT_SCHEDULE_ENDED reports that a schedule no longer runs. The schedule is never overdue from then on.
 	BackupEvent_BACKUP_EVENT_SCHEDULE_ENDED BackupEvent = 4
 )
 
@@ -129,42 +138,60 @@ func (BackupEvent) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{1}
 }
 
+// Member describes one node of the cluster, as the answering node sees it.
 type Member struct {
-	state       protoimpl.MessageState `protogen:"open.v1"`
-	NodeId      string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	RaftAddress string                 `protobuf:"bytes,2,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
-	// Where the member serves this API, as far as known.
-	ClientAddress string     `protobuf:"bytes,3,opt,name=client_address,json=clientAddress,proto3" json:"client_address,omitempty"`
-	Role          MemberRole `protobuf:"varint,4,opt,name=role,proto3,enum=tidemark.v1.MemberRole" json:"role,omitempty"`
-	Leader        bool       `protobuf:"varint,5,opt,name=leader,proto3" json:"leader,omitempty"`
-	// False if the answering node could not reach it just now; the fields below are then unset.
-	Reachable    bool   `protobuf:"varint,6,opt,name=reachable,proto3" json:"reachable,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the member.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// raft_address is the HOST:PORT at which the other members reach the member.
+	RaftAddress string `protobuf:"bytes,2,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
+	// client_address is the HOST:PORT at which the member serves this API. It is empty if the member is unreachable or is
+	// a standby.
+	ClientAddress string `protobuf:"bytes,3,opt,name=client_address,json=clientAddress,proto3" json:"client_address,omitempty"`
+	// role says whether the member is a voter.
+	Role MemberRole `protobuf:"varint,4,opt,name=role,proto3,enum=tidemark.v1.MemberRole" json:"role,omitempty"`
+	// leader is true if the answering node regards the member as the leader.
+	Leader bool `protobuf:"varint,5,opt,name=leader,proto3" json:"leader,omitempty"`
+	// reachable is true if the member has just replied to the answering node, which waits about half a second.
+	Reachable bool `protobuf:"varint,6,opt,name=reachable,proto3" json:"reachable,omitempty"`
+	// applied_index is the index of the last log entry that the member has applied. It is 0 if the member is unreachable.
 	AppliedIndex uint64 `protobuf:"varint,7,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	Version      string `protobuf:"bytes,8,opt,name=version,proto3" json:"version,omitempty"`
-	// Entries behind the leader's commit index.
+	// version is the version of Tidemark that the member runs. It is empty if the member is unreachable.
+	Version string `protobuf:"bytes,8,opt,name=version,proto3" json:"version,omitempty"`
+	// lag is the number of log entries by which the member's applied index is behind the answering node's commit index.
+	// It is 0 if the member is up to date or unreachable.
 	Lag uint64 `protobuf:"varint,9,opt,name=lag,proto3" json:"lag,omitempty"`
-	// By how much the machine's wall clock is ahead of the cluster clock, and how far off that may be, to
-	// either side. Both are absent if the member has not told its time to the answering node.
+	// clock_offset is how far the member's wall clock is ahead of the cluster clock, and is negative if the wall clock is
+	// behind. It is absent if the answering node has no measurement of the member's clock.
 	ClockOffset *durationpb.Duration `protobuf:"bytes,10,opt,name=clock_offset,json=clockOffset,proto3" json:"clock_offset,omitempty"`
-	ClockError  *durationpb.Duration `protobuf:"bytes,11,opt,name=clock_error,json=clockError,proto3" json:"clock_error,omitempty"`
-	// See ClusterService.Drain.
+	// clock_error is the largest possible error of clock_offset, in either direction. It is absent if clock_offset is
+	// absent.
+	ClockError *durationpb.Duration `protobuf:"bytes,11,opt,name=clock_error,json=clockError,proto3" json:"clock_error,omitempty"`
+	// drained is true if the call Drain has made the member stop serving clients. It is false if the member is
+	// unreachable.
 	Drained bool `protobuf:"varint,12,opt,name=drained,proto3" json:"drained,omitempty"`
-	// Only for a member that is not reachable: why, and when the answering node last heard from it. The time is
-	// absent if it has not since its own start.
-	UnreachableReason string                 `protobuf:"bytes,13,opt,name=unreachable_reason,json=unreachableReason,proto3" json:"unreachable_reason,omitempty"`
-	LastHeardAt       *timestamppb.Timestamp `protobuf:"bytes,14,opt,name=last_heard_at,json=lastHeardAt,proto3" json:"last_heard_at,omitempty"`
-	// It answers, but has seen no commit for seconds although one is due.
+	// unreachable_reason says why the answering node could not reach the member. It is empty if the member is reachable.
+	UnreachableReason string `protobuf:"bytes,13,opt,name=unreachable_reason,json=unreachableReason,proto3" json:"unreachable_reason,omitempty"`
+	// last_heard_at is when the answering node last heard from an unreachable member. It is absent if the member is
+	// reachable, or if the answering node has not heard from it since its own start.
+	LastHeardAt *timestamppb.Timestamp `protobuf:"bytes,14,opt,name=last_heard_at,json=lastHeardAt,proto3" json:"last_heard_at,omitempty"`
+	// stalled is true if the member replies, but has seen no commit for seconds although one is due. It is always false
+	// for the answering node, which reports its own stall in StatusResponse.not_serving_reason.
 	Stalled bool `protobuf:"varint,15,opt,name=stalled,proto3" json:"stalled,omitempty"`
-	// Why it does not keep up with the leader; empty if it does.
+	// behind_reason says why the member does not keep up with the leader. It is empty if the member keeps up or is
+	// unreachable.
 	BehindReason string `protobuf:"bytes,16,opt,name=behind_reason,json=behindReason,proto3" json:"behind_reason,omitempty"`
-	// The snapshot that it receives; absent if there is none.
+	// transfer is the progress of the snapshot that the member is receiving. It is absent if the member is receiving
+	// none, or is unreachable.
 	Transfer *SnapshotTransfer `protobuf:"bytes,17,opt,name=transfer,proto3" json:"transfer,omitempty"`
-	// A non-voter for another site, which serves no clients. Its client_address is empty, so that no SDK uses it. It is
-	// also set while the member is unreachable.
+	// standby is true if the member is a standby: a non-voter at another site that serves no clients. It stays true while
+	// the standby is unreachable.
 	Standby bool `protobuf:"varint,18,opt,name=standby,proto3" json:"standby,omitempty"`
-	// Where a standby answers the calls of operators.
+	// standby_address is the HOST:PORT at which a standby answers the calls of operators. It is empty if the member is
+	// not a standby, or is unreachable.
 	StandbyAddress string `protobuf:"bytes,19,opt,name=standby_address,json=standbyAddress,proto3" json:"standby_address,omitempty"`
-	// How old the data of a standby may be, also while it is unreachable; absent if that is unknown.
+	// standby_lag is an upper bound on the age of a standby's data, also while the standby is unreachable. It is absent
+	// if the member is not a standby, or if the age is unknown.
 	StandbyLag    *durationpb.Duration `protobuf:"bytes,20,opt,name=standby_lag,json=standbyLag,proto3" json:"standby_lag,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -340,15 +367,17 @@ func (x *Member) GetStandbyLag() *durationpb.Duration {
 	return nil
 }
 
-// SnapshotTransfer is the progress of a snapshot on its way to a member.
+// SnapshotTransfer describes the progress of a snapshot that a member is receiving.
 type SnapshotTransfer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// So many of about total_bytes have arrived.
-	DoneBytes  uint64 `protobuf:"varint,1,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
+	// done_bytes is the number of bytes that have arrived.
+	DoneBytes uint64 `protobuf:"varint,1,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
+	// total_bytes is the approximate size of the snapshot in bytes.
 	TotalBytes uint64 `protobuf:"varint,2,opt,name=total_bytes,json=totalBytes,proto3" json:"total_bytes,omitempty"`
-	// When the first byte arrived.
+	// started_at is when the first byte arrived. It is absent if that time is unknown.
 	StartedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=started_at,json=startedAt,proto3" json:"started_at,omitempty"`
-	// The average since then; 0 if it is not known yet.
+	// bytes_per_second is the average rate since the first byte arrived. It is 0 during the first second, and if
+	// started_at is absent.
 	BytesPerSecond uint64 `protobuf:"varint,4,opt,name=bytes_per_second,json=bytesPerSecond,proto3" json:"bytes_per_second,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -412,24 +441,29 @@ func (x *SnapshotTransfer) GetBytesPerSecond() uint64 {
 	return 0
 }
 
-// Job is a kind of work that the leader does by itself. Each new leader begins to count anew.
+// Job describes one kind of background work of the leader. Each new leader starts the counts again from 0.
 type Job struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Such as expiry or retention; see docs/operate/monitoring.md.
+	// name identifies the job, such as expiry or retention; see docs/operate/monitoring.md.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// How many items are due. With backlog_is_lower_bound there may be more.
-	Backlog             uint64 `protobuf:"varint,2,opt,name=backlog,proto3" json:"backlog,omitempty"`
-	BacklogIsLowerBound bool   `protobuf:"varint,3,opt,name=backlog_is_lower_bound,json=backlogIsLowerBound,proto3" json:"backlog_is_lower_bound,omitempty"`
-	// How long the oldest of them has been due; absent if there is none.
+	// backlog is the number of items that are due. It is 0 if the job has nothing to do.
+	Backlog uint64 `protobuf:"varint,2,opt,name=backlog,proto3" json:"backlog,omitempty"`
+	// backlog_is_lower_bound is true if more items may be due than backlog says.
+	BacklogIsLowerBound bool `protobuf:"varint,3,opt,name=backlog_is_lower_bound,json=backlogIsLowerBound,proto3" json:"backlog_is_lower_bound,omitempty"`
+	// oldest_due_age is how long the oldest item of the backlog has been due. It is absent if backlog is 0.
 	OldestDueAge *durationpb.Duration `protobuf:"bytes,4,opt,name=oldest_due_age,json=oldestDueAge,proto3" json:"oldest_due_age,omitempty"`
-	// When the job last ran while nothing of it was failing; absent if it has not on this leader.
+	// last_success_at is when the job last ran while no part of it was failing. It is absent if that has not happened on
+	// this leader.
 	LastSuccessAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=last_success_at,json=lastSuccessAt,proto3" json:"last_success_at,omitempty"`
-	// How many steps and items have failed.
+	// failures is the number of the job's steps and items that have failed on this leader.
 	Failures uint64 `protobuf:"varint,6,opt,name=failures,proto3" json:"failures,omitempty"`
-	// Only while it fails: for how long, and the kind of the error. The leader's log has the error itself.
+	// failing_for is how long the job has been failing. It is absent if the job is not failing.
 	FailingFor *durationpb.Duration `protobuf:"bytes,7,opt,name=failing_for,json=failingFor,proto3" json:"failing_for,omitempty"`
-	Failure    string               `protobuf:"bytes,8,opt,name=failure,proto3" json:"failure,omitempty"`
-	// What keeps it from all or a part of its work, such as clocks that are not trusted; empty if nothing does.
+	// failure is the kind of error with which the job is failing. The leader's log has the error itself. The field is
+	// empty if the job is not failing.
+	Failure string `protobuf:"bytes,8,opt,name=failure,proto3" json:"failure,omitempty"`
+	// held_reason says what keeps the job from all or part of its work, such as clocks that disagree. It is empty if
+	// nothing does.
 	HeldReason    string `protobuf:"bytes,9,opt,name=held_reason,json=heldReason,proto3" json:"held_reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -530,10 +564,11 @@ func (x *Job) GetHeldReason() string {
 
 type StatusRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Also asks for the busiest timelines and callers of the cluster: this many by reads, by writes and by time. It is at
-	// most 500, and needs the verb audit.
+	// busiest asks for the cluster's busiest timelines and callers: this many by reads, this many by writes, and this
+	// many by time. It is at most 500, and needs the verb audit. If it is 0, the response has no load figures.
 	Busiest uint32 `protobuf:"varint,1,opt,name=busiest,proto3" json:"busiest,omitempty"`
-	// With busiest, the answer has only node_id and the load of the answering node.
+	// busiest_of_node limits the response to node_id and the load of the answering node. It needs a busiest above 0. If
+	// it is false, the response has the full status, and any load figures cover all members.
 	BusiestOfNode bool `protobuf:"varint,2,opt,name=busiest_of_node,json=busiestOfNode,proto3" json:"busiest_of_node,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -584,65 +619,93 @@ func (x *StatusRequest) GetBusiestOfNode() bool {
 }
 
 type StatusResponse struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	NodeId  string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	Version string                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
-	// leader, follower, candidate or stopped.
-	Role                string    `protobuf:"bytes,3,opt,name=role,proto3" json:"role,omitempty"`
-	LeaderId            string    `protobuf:"bytes,4,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"`
-	LeaderClientAddress string    `protobuf:"bytes,5,opt,name=leader_client_address,json=leaderClientAddress,proto3" json:"leader_client_address,omitempty"`
-	Term                uint64    `protobuf:"varint,6,opt,name=term,proto3" json:"term,omitempty"`
-	CommitIndex         uint64    `protobuf:"varint,7,opt,name=commit_index,json=commitIndex,proto3" json:"commit_index,omitempty"`
-	AppliedIndex        uint64    `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	FirstLogIndex       uint64    `protobuf:"varint,9,opt,name=first_log_index,json=firstLogIndex,proto3" json:"first_log_index,omitempty"`
-	LastLogIndex        uint64    `protobuf:"varint,10,opt,name=last_log_index,json=lastLogIndex,proto3" json:"last_log_index,omitempty"`
-	SnapshotIndex       uint64    `protobuf:"varint,11,opt,name=snapshot_index,json=snapshotIndex,proto3" json:"snapshot_index,omitempty"`
-	Members             []*Member `protobuf:"bytes,12,rep,name=members,proto3" json:"members,omitempty"`
-	// Of the data directory.
-	DiskUsedBytes uint64                 `protobuf:"varint,13,opt,name=disk_used_bytes,json=diskUsedBytes,proto3" json:"disk_used_bytes,omitempty"`
-	DiskFreeBytes uint64                 `protobuf:"varint,14,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
-	StartedAt     *timestamppb.Timestamp `protobuf:"bytes,15,opt,name=started_at,json=startedAt,proto3" json:"started_at,omitempty"`
-	// Why it cannot serve; empty if it can.
-	NotServingReason   string `protobuf:"bytes,16,opt,name=not_serving_reason,json=notServingReason,proto3" json:"not_serving_reason,omitempty"`
-	LogStore           string `protobuf:"bytes,17,opt,name=log_store,json=logStore,proto3" json:"log_store,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the answering node.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// version is the version of Tidemark that the node runs.
+	Version string `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
+	// role is the node's Raft state: leader, follower, candidate or stopped.
+	Role string `protobuf:"bytes,3,opt,name=role,proto3" json:"role,omitempty"`
+	// leader_id is the id of the leader. It is empty if the node knows no leader.
+	LeaderId string `protobuf:"bytes,4,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"`
+	// leader_client_address is the HOST:PORT at which the leader serves this API. It is empty if the node knows no
+	// leader, or does not know its address yet.
+	LeaderClientAddress string `protobuf:"bytes,5,opt,name=leader_client_address,json=leaderClientAddress,proto3" json:"leader_client_address,omitempty"`
+	// term is the node's current Raft term.
+	Term uint64 `protobuf:"varint,6,opt,name=term,proto3" json:"term,omitempty"`
+	// commit_index is the index of the last log entry that the node knows to be committed.
+	CommitIndex uint64 `protobuf:"varint,7,opt,name=commit_index,json=commitIndex,proto3" json:"commit_index,omitempty"`
+	// applied_index is the index of the last log entry that the node has applied to its store. It is 0 if the node has no
+	// data.
+	AppliedIndex uint64 `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// first_log_index is the index of the oldest entry that the node's log still has. It is 0 if the log is empty.
+	FirstLogIndex uint64 `protobuf:"varint,9,opt,name=first_log_index,json=firstLogIndex,proto3" json:"first_log_index,omitempty"`
+	// last_log_index is the index of the newest entry in the node's log, which may not be committed yet.
+	LastLogIndex uint64 `protobuf:"varint,10,opt,name=last_log_index,json=lastLogIndex,proto3" json:"last_log_index,omitempty"`
+	// snapshot_index is the log index up to which the node's store is durable. After a restart, the node replays the log
+	// from there.
+	SnapshotIndex uint64 `protobuf:"varint,11,opt,name=snapshot_index,json=snapshotIndex,proto3" json:"snapshot_index,omitempty"`
+	// members lists all members of the cluster, as far as the node knows them. It is empty if the node has not joined a
+	// cluster.
+	Members []*Member `protobuf:"bytes,12,rep,name=members,proto3" json:"members,omitempty"`
+	// disk_used_bytes is the size of the node's data directory in bytes. It is 0 if the node cannot measure it.
+	DiskUsedBytes uint64 `protobuf:"varint,13,opt,name=disk_used_bytes,json=diskUsedBytes,proto3" json:"disk_used_bytes,omitempty"`
+	// disk_free_bytes is the free space in bytes on the file system of the data directory. It is 0 if the node cannot
+	// measure it.
+	DiskFreeBytes uint64 `protobuf:"varint,14,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	// started_at is when the node started.
+	StartedAt *timestamppb.Timestamp `protobuf:"bytes,15,opt,name=started_at,json=startedAt,proto3" json:"started_at,omitempty"`
+	// not_serving_reason says why the node cannot serve clients. It is empty if the node can.
+	NotServingReason string `protobuf:"bytes,16,opt,name=not_serving_reason,json=notServingReason,proto3" json:"not_serving_reason,omitempty"`
+	// log_store names the implementation of the node's Raft log: wal or boltdb.
+	LogStore string `protobuf:"bytes,17,opt,name=log_store,json=logStore,proto3" json:"log_store,omitempty"`
+	// store_format_version is the version of the store's on-disk format that the node's software uses.
 	StoreFormatVersion uint32 `protobuf:"varint,18,opt,name=store_format_version,json=storeFormatVersion,proto3" json:"store_format_version,omitempty"`
-	// The cluster that the node belongs to; empty if it belongs to none, or to one that has no name
-	// yet. A restored cluster is another one.
+	// cluster_id is the UUID of the node's cluster. A restored cluster has a new one. The field is empty if the node
+	// belongs to no cluster, or if the cluster has no id yet.
 	ClusterId string `protobuf:"bytes,19,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
-	// Counts, from 1, how often the cluster had to go on from what was left of it; 0 if the node has
-	// no data.
+	// epoch starts at 1, and rises each time that the cluster is recovered from one surviving node. It is 0 if the node
+	// has no data.
 	Epoch uint32 `protobuf:"varint,20,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	// Where the cluster was restored, in the history of another one; absent if it was not.
+	// parent names the cluster and the log index from whose backup this cluster was restored. It is absent if the cluster
+	// was not restored.
 	Parent *LogPlace `protobuf:"bytes,23,opt,name=parent,proto3" json:"parent,omitempty"`
-	// What the cluster clock shows, with which the leader stamps server times.
+	// cluster_time is the current time of the cluster clock, from which the leader takes server times.
 	ClusterTime *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=cluster_time,json=clusterTime,proto3" json:"cluster_time,omitempty"`
-	// Why nothing is deleted because of its age: the clocks of a majority do not agree with the cluster
-	// clock. Empty if they do.
+	// retention_held_reason says why the cluster currently deletes nothing by age: the wall clocks of a majority do not
+	// agree with the cluster clock. It is empty if they agree.
 	RetentionHeldReason string `protobuf:"bytes,22,opt,name=retention_held_reason,json=retentionHeldReason,proto3" json:"retention_held_reason,omitempty"`
-	// Why the node, when it leads, takes only writes that free room or hardly need any; empty if it
-	// takes all.
+	// sparing_reason says why the node, as the leader, would accept only the writes that free disk space or need almost
+	// none. It is empty if the node would accept all writes.
 	SparingReason string `protobuf:"bytes,24,opt,name=sparing_reason,json=sparingReason,proto3" json:"sparing_reason,omitempty"`
-	// What is wrong with the security of the node: that it runs with --insecure, that new certificates or
-	// keys for tokens are not usable, or that its certificate expires within two weeks. Also which cache is too
-	// small, and that an erasure is late.
+	// warnings lists what an operator should look at, in sentences for people. Examples are --insecure, certificates or
+	// token keys that cannot be loaded, a certificate that expires within two weeks, a cache that is too small, a slow
+	// member, a failing archive and a late purge. The list is empty if there is nothing to report.
 	Warnings []string `protobuf:"bytes,25,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	// The leader's jobs. A follower asks the leader for them.
+	// jobs describes the leader's background work. A follower asks the leader for it. The list is empty if the node
+	// cannot get it, and jobs_unknown_reason then says why.
 	Jobs []*Job `protobuf:"bytes,26,rep,name=jobs,proto3" json:"jobs,omitempty"`
-	// Why jobs is empty, such as a leader that does not answer.
+	// jobs_unknown_reason says why jobs is empty, for example because the leader does not answer. It is empty if the jobs
+	// are known.
 	JobsUnknownReason string `protobuf:"bytes,27,opt,name=jobs_unknown_reason,json=jobsUnknownReason,proto3" json:"jobs_unknown_reason,omitempty"`
-	// The answering node is a standby.
+	// standby is true if the node is a standby: a non-voter at another site that serves no clients.
 	Standby bool `protobuf:"varint,28,opt,name=standby,proto3" json:"standby,omitempty"`
-	// Which members keep the cluster below this node's feature level; empty if none does.
+	// upgrade_held_reason names the members that keep the cluster below this node's feature level; see
+	// docs/operate/upgrade.md. It is empty if no member does.
 	UpgradeHeldReason string `protobuf:"bytes,29,opt,name=upgrade_held_reason,json=upgradeHeldReason,proto3" json:"upgrade_held_reason,omitempty"`
-	// The settings that must be equal on all nodes, and are not.
+	// setting_differences lists the settings that must be equal on all nodes but differ, sorted by flag. It is empty if
+	// the nodes agree.
 	SettingDifferences []*SettingDifference `protobuf:"bytes,30,rep,name=setting_differences,json=settingDifferences,proto3" json:"setting_differences,omitempty"`
-	// What expires soon or has just expired, the earliest first; at most 100. It names principals, so it is empty
-	// unless the caller has the verb backup, audit, member or admin.
-	Deadlines       []*Deadline       `protobuf:"bytes,31,rep,name=deadlines,proto3" json:"deadlines,omitempty"`
+	// deadlines lists up to 100 credentials that expire soon or have just expired, the earliest first. Because it names
+	// principals, it is empty unless the caller has the verb backup, audit, member or admin.
+	Deadlines []*Deadline `protobuf:"bytes,31,rep,name=deadlines,proto3" json:"deadlines,omitempty"`
+	// backup_schedules lists the backup schedules that were reported by ReportBackup and have not ended, sorted by name.
+	// It is empty if there are none.
 	BackupSchedules []*BackupSchedule `protobuf:"bytes,32,rep,name=backup_schedules,json=backupSchedules,proto3" json:"backup_schedules,omitempty"`
-	// A backup that was reported as stored has every write that was acknowledged before this time. Absent if none was.
+	// restore_point is when the newest backup that was reported as stored began. That backup has every write that was
+	// acknowledged before this time. The field is absent if no backup was reported as stored.
 	RestorePoint *timestamppb.Timestamp `protobuf:"bytes,33,opt,name=restore_point,json=restorePoint,proto3" json:"restore_point,omitempty"`
-	// The load of the last minute, if the request has asked for it.
+	// busiest holds the load of the last minute. It is absent unless the request sets busiest.
 	Busiest       *Busiest `protobuf:"bytes,34,opt,name=busiest,proto3" json:"busiest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -916,18 +979,21 @@ func (x *StatusResponse) GetBusiest() *Busiest {
 	return nil
 }
 
-// Busiest is the load of the calls that have ended in the last 60 to 70 seconds. A forwarded call counts once. Among
-// hundreds of names, the figures of a quiet one can be too low. Above 5,000 items a second, a node samples the
-// timelines of large calls.
+// Busiest describes the load of the calls that have ended in the last 60 to 70 seconds. A forwarded call counts once.
+//
+// The figures for single names are estimates. Among hundreds of names, the figures of a quiet one can be too low. Above
+// 5,000 items a second, a node samples the timelines of large calls.
 type Busiest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The timelines that are among the first by reads, by writes or by time. The most time comes first.
+	// timelines lists the timelines that are among the busiest by reads, by writes or by time. It is sorted by time, the
+	// highest first, and is empty if no call has named a timeline.
 	Timelines []*Load `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// The callers, chosen and sorted in the same way. A caller is a principal, or a network if nobody signs in.
+	// callers lists the callers that are among the busiest by reads, by writes or by time. It is sorted by time, the
+	// highest first, and is empty if there were no calls.
 	Callers []*Load `protobuf:"bytes,2,rep,name=callers,proto3" json:"callers,omitempty"`
-	// The exact sum of all calls. It has no name.
+	// total is the exact sum of all calls. Its name is empty.
 	Total *Load `protobuf:"bytes,3,opt,name=total,proto3" json:"total,omitempty"`
-	// The members whose calls are not in these figures. The answer is partial unless this is empty.
+	// missing lists the members whose calls are not in the figures. It is empty if the figures are complete.
 	Missing       []*MissingLoad `protobuf:"bytes,4,rep,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -991,15 +1057,18 @@ func (x *Busiest) GetMissing() []*MissingLoad {
 	return nil
 }
 
-// Load is what the calls of a timeline or of a caller add up to, including those that have failed.
+// Load is the sum of the calls of one timeline or one caller, including the calls that have failed.
 type Load struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// Each item of a call is one read or one write, such as an append of a batch or a timeline of a Sync. A subscription
-	// of a tail is one read, whatever it delivers.
-	Reads  uint64 `protobuf:"varint,2,opt,name=reads,proto3" json:"reads,omitempty"`
+	// name is the id of the timeline, or the name of the caller. A caller is a principal, or a network if it has not
+	// signed in. The field is empty in Busiest.total.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// reads is the number of reads. Each item of a call counts once, such as each timeline of a Sync. A subscription of a
+	// Tail counts as one read, however much it delivers.
+	Reads uint64 `protobuf:"varint,2,opt,name=reads,proto3" json:"reads,omitempty"`
+	// writes is the number of writes. Each item of a call counts once, such as each append of a batch.
 	Writes uint64 `protobuf:"varint,3,opt,name=writes,proto3" json:"writes,omitempty"`
-	// How long the calls took, including their waits. The items of a call share its time equally.
+	// time is the total duration of the calls, including their waits. The items of a call share its duration equally.
 	Time          *durationpb.Duration `protobuf:"bytes,4,opt,name=time,proto3" json:"time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1063,11 +1132,12 @@ func (x *Load) GetTime() *durationpb.Duration {
 	return nil
 }
 
-// MissingLoad is a member that has not reported its load.
+// MissingLoad names a member that has not reported its load.
 type MissingLoad struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	// Why it has not, such as a version that does not count calls.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the member.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// reason says why the load is missing, for example because the member does not answer.
 	Reason        string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1117,14 +1187,15 @@ func (x *MissingLoad) GetReason() string {
 	return ""
 }
 
-// SettingDifference is a setting with several values among the nodes. It does not have the values.
+// SettingDifference describes a setting whose value differs among the nodes. It does not reveal the values.
 type SettingDifference struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Such as --jwt-issuer.
+	// flag is the command-line flag of the setting, such as --jwt-issuer.
 	Flag string `protobuf:"bytes,1,opt,name=flag,proto3" json:"flag,omitempty"`
-	// The nodes that agree with each other, the largest group first.
+	// groups has one group of nodes for each value of the setting, the largest group first.
 	Groups []*NodeGroup `protobuf:"bytes,2,rep,name=groups,proto3" json:"groups,omitempty"`
-	// How long no node has changed the setting. That stays short during a rolling change.
+	// unchanged_for is how long the answering node has seen the difference without any node changing the setting. It
+	// stays short during a rolling change.
 	UnchangedFor  *durationpb.Duration `protobuf:"bytes,3,opt,name=unchanged_for,json=unchangedFor,proto3" json:"unchanged_for,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1181,9 +1252,11 @@ func (x *SettingDifference) GetUnchangedFor() *durationpb.Duration {
 	return nil
 }
 
+// NodeGroup lists the nodes that have the same value of a setting.
 type NodeGroup struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeIds       []string               `protobuf:"bytes,1,rep,name=node_ids,json=nodeIds,proto3" json:"node_ids,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_ids holds the ids of the nodes, in sorted order.
+	NodeIds       []string `protobuf:"bytes,1,rep,name=node_ids,json=nodeIds,proto3" json:"node_ids,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1225,17 +1298,21 @@ func (x *NodeGroup) GetNodeIds() []string {
 	return nil
 }
 
-// Deadline is the end of a credential.
+// Deadline describes when a credential expires.
 type Deadline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Such as api-key or authority; see docs/operate/monitoring.md.
+	// kind is the kind of credential, such as api-key or authority; see docs/operate/monitoring.md. In ReportDeadlines it
+	// must be server-certificate, authority or token.
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
-	// The name of a key, a principal, or the subject of a certificate. At most 256 bytes.
+	// name is the name of the API key, the principal, or the subject of the certificate. It has at most 256 bytes, and
+	// may be empty in ReportDeadlines.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// The node or server that has it in a file; empty for the credentials of callers. At most 256 bytes.
+	// holder names the node or server that has the credential in a file, in at most 256 bytes. It is required in
+	// ReportDeadlines. In a status, it is empty for the credential of a caller.
 	Holder string `protobuf:"bytes,3,opt,name=holder,proto3" json:"holder,omitempty"`
-	// Absent if it is not known.
-	IssuedAt      *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
+	// issued_at is when the credential was issued. It is absent if that is unknown.
+	IssuedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
+	// expires_at is when the credential expires. It is required in ReportDeadlines.
 	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1308,7 +1385,7 @@ func (x *Deadline) GetExpiresAt() *timestamppb.Timestamp {
 
 type ReportDeadlinesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 16. Each needs a holder, and the kind server-certificate, authority or token.
+	// deadlines lists at most 16 credentials of the calling server. If it is empty, the call changes nothing.
 	Deadlines     []*Deadline `protobuf:"bytes,1,rep,name=deadlines,proto3" json:"deadlines,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1387,17 +1464,19 @@ func (*ReportDeadlinesResponse) Descriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
-// BackupSchedule is what the runs of one schedule have reported.
+// BackupSchedule summarizes what ReportBackup has reported for one schedule of backups.
 type BackupSchedule struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// The time between two runs.
+	// name is the name of the schedule.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// every is the planned time between two backups.
 	Every *durationpb.Duration `protobuf:"bytes,2,opt,name=every,proto3" json:"every,omitempty"`
-	// When its newest stored backup began; absent if it has none.
+	// restore_point is when the schedule's newest stored backup began. It is absent if the schedule has stored none.
 	RestorePoint *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=restore_point,json=restorePoint,proto3" json:"restore_point,omitempty"`
-	// When its last run failed; absent if a backup was stored since.
+	// failed_at is when the schedule's last backup failed. It is absent if none has failed, or if a backup was stored
+	// since.
 	FailedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=failed_at,json=failedAt,proto3" json:"failed_at,omitempty"`
-	// It is overdue after this time, by the cluster clock.
+	// due_at is the time of the cluster clock after which the next backup counts as overdue.
 	DueAt         *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=due_at,json=dueAt,proto3" json:"due_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1470,15 +1549,24 @@ func (x *BackupSchedule) GetDueAt() *timestamppb.Timestamp {
 
 type ReportBackupRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Event BackupEvent            `protobuf:"varint,1,opt,name=event,proto3,enum=tidemark.v1.BackupEvent" json:"event,omitempty"`
-	// Up to 64 letters, digits, ".", "_" and "-"; empty for a backup outside any schedule. A cluster has at most 16.
+	// event says what has happened. It is required.
+	Event BackupEvent `protobuf:"varint,1,opt,name=event,proto3,enum=tidemark.v1.BackupEvent" json:"event,omitempty"`
+	// schedule names the schedule with 1 to 64 letters, digits, ".", "_" and "-". A cluster has at most 16 schedules. If
+	// the field is empty, the backup belongs to no schedule. BACKUP_EVENT_SCHEDULE_ENDED requires the name of a known
+	// schedule.
 	Schedule string `protobuf:"bytes,2,opt,name=schedule,proto3" json:"schedule,omitempty"`
-	// The time between two runs, at most 366 days. If it is absent, the last one stays; that is a day at first.
+	// every is the planned time between two backups of the schedule, at most 366 days. If it is absent or 0, the schedule
+	// keeps its previous value, which is one day for a new schedule.
 	Every *durationpb.Duration `protobuf:"bytes,3,opt,name=every,proto3" json:"every,omitempty"`
-	// Only for a stored backup: cluster_time of the answer to its beginning, where it ends, and its kind.
-	BeganAt       *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=began_at,json=beganAt,proto3" json:"began_at,omitempty"`
-	End           *LogPlace              `protobuf:"bytes,5,opt,name=end,proto3" json:"end,omitempty"`
-	Full          bool                   `protobuf:"varint,6,opt,name=full,proto3" json:"full,omitempty"`
+	// began_at is the cluster_time that the response to the backup's BACKUP_EVENT_BEGUN had. It is required with
+	// BACKUP_EVENT_STORED, and has no effect with other events.
+	BeganAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=began_at,json=beganAt,proto3" json:"began_at,omitempty"`
+	// end names the last log entry in the backup, which must be of the node's own cluster and epoch. It is required with
+	// BACKUP_EVENT_STORED, and has no effect with other events.
+	End *LogPlace `protobuf:"bytes,5,opt,name=end,proto3" json:"end,omitempty"`
+	// full is true if the stored backup is a full one, and false if it is incremental. It has an effect only with
+	// BACKUP_EVENT_STORED.
+	Full          bool `protobuf:"varint,6,opt,name=full,proto3" json:"full,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1557,7 +1645,7 @@ func (x *ReportBackupRequest) GetFull() bool {
 
 type ReportBackupResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Absent if the node keeps no reports.
+	// cluster_time is the current time of the cluster clock. It is absent if the node keeps no reports.
 	ClusterTime   *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=cluster_time,json=clusterTime,proto3" json:"cluster_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1602,9 +1690,9 @@ func (x *ReportBackupResponse) GetClusterTime() *timestamppb.Timestamp {
 
 type ListUserErasuresRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 1,000; 0 for the default.
+	// page_size is the largest number of erasures on the page, at most 1,000. If it is 0, the limit is 100.
 	PageSize uint32 `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// next_page_token of the page before.
+	// page_token is the next_page_token of the previous page. If it is empty, the call returns the first page.
 	PageToken     string `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1655,10 +1743,13 @@ func (x *ListUserErasuresRequest) GetPageToken() string {
 }
 
 type ListUserErasuresResponse struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Erasures []*RunningUserErasure  `protobuf:"bytes,1,rep,name=erasures,proto3" json:"erasures,omitempty"`
-	// Empty after the last page.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// erasures holds the page, the oldest erasure first. It is empty if no erasure is running.
+	Erasures []*RunningUserErasure `protobuf:"bytes,1,rep,name=erasures,proto3" json:"erasures,omitempty"`
+	// next_page_token is the opaque page_token for the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// position is an opaque token for the place in the log at which the page was read. A session read with this position
+	// sees at least the same state.
 	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1715,12 +1806,15 @@ func (x *ListUserErasuresResponse) GetPosition() []byte {
 	return nil
 }
 
-// RunningUserErasure is an erasure that has not ended, with its user.
+// RunningUserErasure describes the erasure of one user that has not ended yet.
 type RunningUserErasure struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// Who has asked for it; empty if that needed no grant.
-	RequestedBy   string       `protobuf:"bytes,2,opt,name=requested_by,json=requestedBy,proto3" json:"requested_by,omitempty"`
+	// user is the name of the user who is being erased.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// requested_by is the principal that has called EraseUser. It is empty if that call needed no grant, as in a cluster
+	// without authentication.
+	RequestedBy string `protobuf:"bytes,2,opt,name=requested_by,json=requestedBy,proto3" json:"requested_by,omitempty"`
+	// erasure holds the progress of the erasure.
 	Erasure       *UserErasure `protobuf:"bytes,3,opt,name=erasure,proto3" json:"erasure,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1777,12 +1871,15 @@ func (x *RunningUserErasure) GetErasure() *UserErasure {
 	return nil
 }
 
-// LogPlace is the state after a log entry of a cluster.
+// LogPlace identifies the state of a cluster after one log entry.
 type LogPlace struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty for a cluster that has no name yet; the epoch is 0 then.
-	ClusterId     string `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
-	Epoch         uint32 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// cluster_id is the UUID of the cluster. It is empty for a cluster that has no id yet.
+	ClusterId string `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
+	// epoch is the cluster's epoch, which starts at 1 and rises with each recovery from one surviving node. It is 0 if
+	// cluster_id is empty.
+	Epoch uint32 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// index is the index of the log entry.
 	Index         uint64 `protobuf:"varint,3,opt,name=index,proto3" json:"index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1840,9 +1937,11 @@ func (x *LogPlace) GetIndex() uint64 {
 }
 
 type AddMemberRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	RaftAddress   string                 `protobuf:"bytes,2,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the new member, 1 to 128 bytes. It is required.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// raft_address is the HOST:PORT at which the other members reach the new member. It is required.
+	RaftAddress   string `protobuf:"bytes,2,opt,name=raft_address,json=raftAddress,proto3" json:"raft_address,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1892,8 +1991,9 @@ func (x *AddMemberRequest) GetRaftAddress() string {
 }
 
 type AddMemberResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Members       []*Member              `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// members lists all members after the change, as the leader sees them.
+	Members       []*Member `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1936,8 +2036,10 @@ func (x *AddMemberResponse) GetMembers() []*Member {
 }
 
 type RemoveMemberRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the member to remove. It is required. The call fails with MEMBER_NOT_FOUND if no member has
+	// this id.
+	NodeId        string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1980,8 +2082,9 @@ func (x *RemoveMemberRequest) GetNodeId() string {
 }
 
 type RemoveMemberResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Members       []*Member              `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// members lists the remaining members, as the leader sees them.
+	Members       []*Member `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2024,8 +2127,10 @@ func (x *RemoveMemberResponse) GetMembers() []*Member {
 }
 
 type PromoteMemberRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the member to promote, which must not be a standby. It is required. The call fails with
+	// MEMBER_NOT_FOUND if no member has this id.
+	NodeId        string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2068,8 +2173,9 @@ func (x *PromoteMemberRequest) GetNodeId() string {
 }
 
 type PromoteMemberResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Members       []*Member              `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// members lists all members after the change, as the leader sees them.
+	Members       []*Member `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2149,10 +2255,11 @@ func (*ResetClockRequest) Descriptor() ([]byte, []int) {
 
 type ResetClockResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// By how much the clock was set forward; negative if it was set back.
-	Moved       *durationpb.Duration   `protobuf:"bytes,1,opt,name=moved,proto3" json:"moved,omitempty"`
+	// moved is how far the cluster clock was set forward. It is negative if the clock was set back.
+	Moved *durationpb.Duration `protobuf:"bytes,1,opt,name=moved,proto3" json:"moved,omitempty"`
+	// cluster_time is the time of the cluster clock after the reset.
 	ClusterTime *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=cluster_time,json=clusterTime,proto3" json:"cluster_time,omitempty"`
-	// Why nothing is deleted because of its age even so; empty if it is.
+	// retention_held_reason says why the cluster still deletes nothing by age. It is empty if deletion by age works.
 	RetentionHeldReason string `protobuf:"bytes,3,opt,name=retention_held_reason,json=retentionHeldReason,proto3" json:"retention_held_reason,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
@@ -2211,7 +2318,8 @@ func (x *ResetClockResponse) GetRetentionHeldReason() string {
 
 type TransferLeadershipRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty for the most caught-up voter.
+	// node_id is the id of the voter that becomes the leader. The id of the current leader changes nothing. If the field
+	// is empty, the leader chooses the best voter that keeps up.
 	NodeId        string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2255,8 +2363,9 @@ func (x *TransferLeadershipRequest) GetNodeId() string {
 }
 
 type TransferLeadershipResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	LeaderId      string                 `protobuf:"bytes,1,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// leader_id is the id of the leader after the transfer.
+	LeaderId      string `protobuf:"bytes,1,opt,name=leader_id,json=leaderId,proto3" json:"leader_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2300,9 +2409,10 @@ func (x *TransferLeadershipResponse) GetLeaderId() string {
 
 type DrainRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Must be the id of the node that is asked. It guards against a wrong address, or a load balancer.
+	// node_id must be the id of the answering node, and is required. It keeps a wrong address or a load balancer from
+	// draining another node.
 	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	// Has the node serve clients again.
+	// resume ends the drain, so that the node serves clients again. If it is false, the call drains the node.
 	Resume        bool `protobuf:"varint,2,opt,name=resume,proto3" json:"resume,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2354,7 +2464,8 @@ func (x *DrainRequest) GetResume() bool {
 
 type DrainResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How many streams the node has ended: tails, change feeds, and those that it passed on to the leader.
+	// streams is the number of streams that the node has ended: tails, change feeds, and streams that it was forwarding
+	// to the leader. It is 0 with resume.
 	Streams       uint32 `protobuf:"varint,1,opt,name=streams,proto3" json:"streams,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2434,9 +2545,12 @@ func (*TakeSnapshotRequest) Descriptor() ([]byte, []int) {
 }
 
 type TakeSnapshotResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
-	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// index is the index of the last log entry that the node had applied when the snapshot began. The node's state is
+	// durable at least up to that entry.
+	Index uint64 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
+	// term is the Raft term of the last log entry that the node had applied when the snapshot began.
+	Term          uint64 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2487,10 +2601,12 @@ func (x *TakeSnapshotResponse) GetTerm() uint64 {
 
 type BackupRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Where an earlier backup ends. The stream is then an increment: the log entries after that
-	// place. LOG_TRIMMED if the node does not have them any more.
+	// after names the last log entry of an earlier backup, and asks for an incremental backup with the log entries that
+	// follow. The call fails with LOG_TRIMMED if the node no longer has those entries. If the field is absent, the call
+	// sends a full backup.
 	After *LogPlace `protobuf:"bytes,1,opt,name=after,proto3" json:"after,omitempty"`
-	// Sends what the node has applied, without asking a leader. That may lack acknowledged writes.
+	// allow_stale has the node send what it has applied, without asking a leader. Such a backup may lack acknowledged
+	// writes. If the field is false, the node first confirms that it has every acknowledged write.
 	AllowStale    bool `protobuf:"varint,2,opt,name=allow_stale,json=allowStale,proto3" json:"allow_stale,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2542,8 +2658,8 @@ func (x *BackupRequest) GetAllowStale() bool {
 
 type BackupResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Pieces of the snapshot stream, or of the increment, whose checksums the receiver verifies; see
-	// docs/reference/format.md.
+	// chunk is the next piece of the backup, at most 256 KiB. The receiver joins the pieces in order and verifies the
+	// checksums in the result; see docs/reference/format.md.
 	Chunk         []byte `protobuf:"bytes,1,opt,name=chunk,proto3" json:"chunk,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2588,9 +2704,11 @@ func (x *BackupResponse) GetChunk() []byte {
 
 type AuditRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Names the comparison: 1 to 64 bytes. A node takes part in one at a time, and gives one up
-	// that it was not asked of for a minute.
+	// audit_id is a name of 1 to 64 bytes that the caller chooses for the comparison. It is required in every step. A
+	// node takes part in one comparison at a time, and abandons it after a minute without a call.
 	AuditId string `protobuf:"bytes,1,opt,name=audit_id,json=auditId,proto3" json:"audit_id,omitempty"`
+	// A request that sets none of them fails with INVALID_ARGUMENT.
+	//
 	// Types that are valid to be assigned to Step:
 	//
 	//	*AuditRequest_Arm
@@ -2687,22 +2805,24 @@ type isAuditRequest_Step interface {
 }
 
 type AuditRequest_Arm struct {
-	// Pins the state as it is behind this log index. PLACE_PASSED if the node has gone beyond.
+	// arm has the node pin its state as it is after the log entry with this index, which must not be 0. The call fails
+	// with PLACE_PASSED if the node has already applied a later entry.
 	Arm uint64 `protobuf:"varint,2,opt,name=arm,proto3,oneof"`
 }
 
 type AuditRequest_Advance struct {
-	// Has the log go on until the leader has applied more than this index, by at most 65,536
-	// entries that change nothing.
+	// advance has the leader add empty log entries until its applied index is above this index. The index may be at
+	// most 65,536 ahead of the leader's applied index.
 	Advance uint64 `protobuf:"varint,3,opt,name=advance,proto3,oneof"`
 }
 
 type AuditRequest_Part struct {
+	// part asks for the digest of the next records of the pinned state.
 	Part *AuditPart `protobuf:"bytes,4,opt,name=part,proto3,oneof"`
 }
 
 type AuditRequest_End struct {
-	// Must be true. Gives the pinned state up.
+	// end releases the pinned state. If it is set, it must be true.
 	End bool `protobuf:"varint,5,opt,name=end,proto3,oneof"`
 }
 
@@ -2714,12 +2834,14 @@ func (*AuditRequest_Part) isAuditRequest_Step() {}
 
 func (*AuditRequest_End) isAuditRequest_Step() {}
 
-// AuditPart asks for the records after a key.
+// AuditPart selects a range of the records in a node's pinned state, in the order of their keys.
 type AuditPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty for the start.
+	// after_key is the last_key of the previous part. The range begins after that key. If the field is empty, the range
+	// begins with the first record.
 	AfterKey []byte `protobuf:"bytes,1,opt,name=after_key,json=afterKey,proto3" json:"after_key,omitempty"`
-	// 1 to 1,048,576.
+	// max_records is the largest number of records in the range, 1 to 1,048,576. It is required. The node may end the
+	// range earlier to limit its size.
 	MaxRecords    uint32 `protobuf:"varint,2,opt,name=max_records,json=maxRecords,proto3" json:"max_records,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2771,16 +2893,21 @@ func (x *AuditPart) GetMaxRecords() uint32 {
 
 type AuditResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Of a part: how many records it has, their bytes, and a SHA-256 over them.
+	// records is the number of records in the part. It is 0 for steps other than part.
 	Records uint64 `protobuf:"varint,1,opt,name=records,proto3" json:"records,omitempty"`
-	Bytes   uint64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	Digest  []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The key of the last one, and in words what it is.
+	// bytes is the total size of the part's records in bytes. It is 0 for steps other than part.
+	Bytes uint64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// digest is a SHA-256 over the part's records. It is empty for steps other than part.
+	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
+	// last_key is the key of the part's last record, and the after_key for the next part. It is empty for steps other
+	// than part.
 	LastKey []byte `protobuf:"bytes,4,opt,name=last_key,json=lastKey,proto3" json:"last_key,omitempty"`
-	LastIs  string `protobuf:"bytes,5,opt,name=last_is,json=lastIs,proto3" json:"last_is,omitempty"`
-	// Records follow.
+	// last_is says in words what the part's last record is. It is empty for steps other than part.
+	LastIs string `protobuf:"bytes,5,opt,name=last_is,json=lastIs,proto3" json:"last_is,omitempty"`
+	// more is true if further records follow the part. It is false for steps other than part.
 	More bool `protobuf:"varint,6,opt,name=more,proto3" json:"more,omitempty"`
-	// The log index that the answering node has applied.
+	// applied_index is the index of the last log entry that the answering node has applied. For the step advance, that
+	// node is the leader.
 	AppliedIndex  uint64 `protobuf:"varint,7,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2867,6 +2994,8 @@ func (x *AuditResponse) GetAppliedIndex() uint64 {
 
 type EraseRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
+	// A request that sets none of them fails with INVALID_ARGUMENT.
+	//
 	// Types that are valid to be assigned to Step:
 	//
 	//	*EraseRequest_Begin
@@ -2946,18 +3075,20 @@ type isEraseRequest_Step interface {
 }
 
 type EraseRequest_Begin struct {
-	// Adds an entry to the log, behind every acknowledged write.
+	// begin adds an empty log entry after every acknowledged write, and records the purge in the audit trail. If it is
+	// set, it must be true.
 	Begin bool `protobuf:"varint,1,opt,name=begin,proto3,oneof"`
 }
 
 type EraseRequest_Advance struct {
-	// Adds another one.
+	// advance adds a further empty log entry, without a record in the audit trail. If it is set, it must be true.
 	Advance bool `protobuf:"varint,2,opt,name=advance,proto3,oneof"`
 }
 
 type EraseRequest_Before struct {
-	// Has this node erase what was removed before that index, and its log up to there. The answer comes when it is
-	// done, or after a second.
+	// before is the log index that the step begin has returned. The node purges the text that was removed before that
+	// index, and its log up to that index. The call returns when the node is done, or after a second while the work
+	// continues.
 	Before uint64 `protobuf:"varint,3,opt,name=before,proto3,oneof"`
 }
 
@@ -2969,14 +3100,18 @@ func (*EraseRequest_Before) isEraseRequest_Step() {}
 
 type EraseResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Of begin and advance: an index at or behind the new entry.
+	// index is a log index at or after the entry that begin or advance has added. It is 0 for the step before.
 	Index uint64 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
-	// No file of the node has the text any more.
+	// done is true if no file of the node has the removed text any longer. While it is false, repeat the step before. It
+	// is always false for begin and advance.
 	Done bool `protobuf:"varint,2,opt,name=done,proto3" json:"done,omitempty"`
-	// So many of the bytes of its tables were searched.
-	DoneBytes  uint64 `protobuf:"varint,3,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
+	// done_bytes is the number of bytes of the store's tables that the node has searched so far. It is 0 for begin and
+	// advance.
+	DoneBytes uint64 `protobuf:"varint,3,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
+	// total_bytes is the number of bytes of the store's tables that the node has to search. It is 0 for begin and
+	// advance.
 	TotalBytes uint64 `protobuf:"varint,4,opt,name=total_bytes,json=totalBytes,proto3" json:"total_bytes,omitempty"`
-	// What keeps it from finishing; empty while it works.
+	// waits says what keeps the node from finishing. It is empty while the node makes progress, and when it is done.
 	Waits         string `protobuf:"bytes,5,opt,name=waits,proto3" json:"waits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -41,52 +41,67 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ClusterService is what operators call. Changes of membership can be sent to
-// any node: a follower forwards them to the leader.
+// ClusterService lets operators inspect and maintain the cluster. Any node accepts a change of membership or
+// leadership, because a follower forwards it to the leader.
 type ClusterServiceClient interface {
-	// Status says how this node and, as it knows, the cluster are.
+	// Status returns the state of the answering node, and what that node knows about the cluster. It answers even if the
+	// node cannot serve other calls. It needs no grant, unless the request sets busiest.
 	Status(ctx context.Context, in *StatusRequest, opts ...grpc.CallOption) (*StatusResponse, error)
-	// AddMember adds a non-voting member, which then catches up. Adding it again
-	// under the same address is no error.
+	// AddMember adds a node as a non-voter, which then catches up with the log. Adding a member again with the same
+	// address succeeds. The call fails with MEMBER_EXISTS if another member has the id or the address. It needs the verb
+	// member, but a node may add itself.
 	AddMember(ctx context.Context, in *AddMemberRequest, opts ...grpc.CallOption) (*AddMemberResponse, error)
-	// RemoveMember removes a member for good: its data directory cannot come back.
+	// RemoveMember removes a member permanently: its data directory can never join again. The call fails with
+	// MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb member.
 	RemoveMember(ctx context.Context, in *RemoveMemberRequest, opts ...grpc.CallOption) (*RemoveMemberResponse, error)
-	// PromoteMember makes a member that has caught up a voter.
+	// PromoteMember makes a non-voter a voter. It fails with MEMBER_NOT_READY until the member has caught up, and
+	// succeeds if the member already is a voter. It needs the verb member, but a node may promote itself.
 	PromoteMember(ctx context.Context, in *PromoteMemberRequest, opts ...grpc.CallOption) (*PromoteMemberResponse, error)
-	// TransferLeadership hands leadership to a voter.
+	// TransferLeadership makes another voter the leader. It needs the verb member.
 	TransferLeadership(ctx context.Context, in *TransferLeadershipRequest, opts ...grpc.CallOption) (*TransferLeadershipResponse, error)
-	// Drain prepares this node for a stop, or undoes that. A drained node gives up leadership, is not ready,
-	// and sends its clients to other nodes. It keeps its vote and its data up to date. A restart ends it.
+	// Drain prepares the answering node for a stop, or undoes that. A drained node gives up leadership, reports that it
+	// is not ready, and sends its clients to other nodes. It still votes and replicates the log. A restart ends the
+	// drain. The call fails with MEMBER_NOT_READY if the other voters could not form a quorum without the node. It needs
+	// the verb member.
 	Drain(ctx context.Context, in *DrainRequest, opts ...grpc.CallOption) (*DrainResponse, error)
-	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once, which it follows
-	// slowly otherwise. Whoever calls it vouches for them: what is old by the new time may be deleted from then on.
+	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once. Otherwise the cluster clock
+	// follows that median only slowly. Check the wall clocks first, because the cluster may then delete whatever is too
+	// old by the new time. The call needs the verb admin.
 	ResetClock(ctx context.Context, in *ResetClockRequest, opts ...grpc.CallOption) (*ResetClockResponse, error)
-	// TakeSnapshot makes this node's state durable and shortens its log.
+	// TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb member.
 	TakeSnapshot(ctx context.Context, in *TakeSnapshotRequest, opts ...grpc.CallOption) (*TakeSnapshotResponse, error)
-	// Backup streams a consistent copy of this node's state, as of one log index, or the log
-	// entries since an earlier backup. It has every write that was acknowledged before the call:
-	// NO_LEADER or NOT_CAUGHT_UP if the node cannot confirm that. One runs at a time on a node.
+	// Backup streams a consistent copy of the answering node's state at one log index, or the log entries since an
+	// earlier backup. Unless allow_stale is set, the backup has every write that was acknowledged before the call. The
+	// call fails with NO_LEADER or NOT_CAUGHT_UP if the node cannot confirm that. A node runs one backup at a time. The
+	// call needs the verb backup.
 	Backup(ctx context.Context, in *BackupRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[BackupResponse], error)
-	// Audit is one step in comparing what the nodes hold while they run. Whoever compares
-	// chooses a place of the log that no node has come to, has each node pin its state there
-	// (arm), has the log go on beyond it (advance), and then reads the pinned states side by
-	// side (part). The SDK's Audit and the command line's "audit --state" do all of it. arm,
-	// part and end are for the node that is asked; advance goes to the leader.
+	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
+	// Audit and "tidemark audit --state" perform all steps.
+	//
+	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (arm). It
+	// then moves the log past the index (advance), compares the digests of the pinned states (part), and releases the
+	// states (end). The step advance is forwarded to the leader. The other steps apply to the answering node.
 	Audit(ctx context.Context, in *AuditRequest, opts ...grpc.CallOption) (*AuditResponse, error)
-	// Erase is one step in removing redacted, edited, trimmed and deleted text from the nodes' files before their
-	// deadline. Whoever erases gets a log index (begin), waits until the members have applied it, has the log go on
-	// (advance), and asks each member until it is done (before). The SDK's Erase and "tidemark erase" do all of it.
-	// begin and advance go to the leader; before is for the node that is asked.
+	// Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
+	// usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
+	//
+	// The caller gets a log index (begin), waits until the members have applied it, and adds a further log entry
+	// (advance). It then calls each member until that member is done (before). The steps begin and advance are forwarded
+	// to the leader. The step before applies to the answering node.
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseResponse, error)
-	// ListUserErasures lists the erasures of users that have not ended, the oldest first. It is linearizable. It names
-	// the users, as the audit trail does, and therefore needs the verb audit.
+	// ListUserErasures returns one page of the erasures of users that are still running, the oldest first. It is
+	// linearizable. It needs the verb audit, because it names the users.
 	ListUserErasures(ctx context.Context, in *ListUserErasuresRequest, opts ...grpc.CallOption) (*ListUserErasuresResponse, error)
-	// ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
-	// verb backup, and no leader. The metadata tidemark-backup-keep-for says how long the schedule keeps backups, such as
-	// 336h. The archive's default grace follows it.
+	// ReportBackup tells the answering node that a backup has begun, is stored or has failed, or that a schedule has
+	// ended. The other nodes learn of the report within seconds. The call needs the verb backup, and works without a
+	// leader.
+	//
+	// The optional metadata tidemark-backup-keep-for says how long the schedule keeps its backups, such as 336h. The
+	// archive's default grace period follows that time.
 	ReportBackup(ctx context.Context, in *ReportBackupRequest, opts ...grpc.CallOption) (*ReportBackupResponse, error)
-	// ReportDeadlines tells this node when the credentials of a server expire, so that Status can warn of it. A report
-	// counts for three minutes. It needs the verb audit or changes, in any scope.
+	// ReportDeadlines tells the answering node when the credentials of a gateway, search server or hook server expire, so
+	// that Status can warn in time. A report is valid for three minutes. The call needs the verb audit, or the verb
+	// changes in any scope.
 	ReportDeadlines(ctx context.Context, in *ReportDeadlinesRequest, opts ...grpc.CallOption) (*ReportDeadlinesResponse, error)
 }
 
@@ -251,52 +266,67 @@ func (c *clusterServiceClient) ReportDeadlines(ctx context.Context, in *ReportDe
 // All implementations must embed UnimplementedClusterServiceServer
 // for forward compatibility.
 //
-// ClusterService is what operators call. Changes of membership can be sent to
-// any node: a follower forwards them to the leader.
+// ClusterService lets operators inspect and maintain the cluster. Any node accepts a change of membership or
+// leadership, because a follower forwards it to the leader.
 type ClusterServiceServer interface {
-	// Status says how this node and, as it knows, the cluster are.
+	// Status returns the state of the answering node, and what that node knows about the cluster. It answers even if the
+	// node cannot serve other calls. It needs no grant, unless the request sets busiest.
 	Status(context.Context, *StatusRequest) (*StatusResponse, error)
-	// AddMember adds a non-voting member, which then catches up. Adding it again
-	// under the same address is no error.
+	// AddMember adds a node as a non-voter, which then catches up with the log. Adding a member again with the same
+	// address succeeds. The call fails with MEMBER_EXISTS if another member has the id or the address. It needs the verb
+	// member, but a node may add itself.
 	AddMember(context.Context, *AddMemberRequest) (*AddMemberResponse, error)
-	// RemoveMember removes a member for good: its data directory cannot come back.
+	// RemoveMember removes a member permanently: its data directory can never join again. The call fails with
+	// MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb member.
 	RemoveMember(context.Context, *RemoveMemberRequest) (*RemoveMemberResponse, error)
-	// PromoteMember makes a member that has caught up a voter.
+	// PromoteMember makes a non-voter a voter. It fails with MEMBER_NOT_READY until the member has caught up, and
+	// succeeds if the member already is a voter. It needs the verb member, but a node may promote itself.
 	PromoteMember(context.Context, *PromoteMemberRequest) (*PromoteMemberResponse, error)
-	// TransferLeadership hands leadership to a voter.
+	// TransferLeadership makes another voter the leader. It needs the verb member.
 	TransferLeadership(context.Context, *TransferLeadershipRequest) (*TransferLeadershipResponse, error)
-	// Drain prepares this node for a stop, or undoes that. A drained node gives up leadership, is not ready,
-	// and sends its clients to other nodes. It keeps its vote and its data up to date. A restart ends it.
+	// Drain prepares the answering node for a stop, or undoes that. A drained node gives up leadership, reports that it
+	// is not ready, and sends its clients to other nodes. It still votes and replicates the log. A restart ends the
+	// drain. The call fails with MEMBER_NOT_READY if the other voters could not form a quorum without the node. It needs
+	// the verb member.
 	Drain(context.Context, *DrainRequest) (*DrainResponse, error)
-	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once, which it follows
-	// slowly otherwise. Whoever calls it vouches for them: what is old by the new time may be deleted from then on.
+	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once. Otherwise the cluster clock
+	// follows that median only slowly. Check the wall clocks first, because the cluster may then delete whatever is too
+	// old by the new time. The call needs the verb admin.
 	ResetClock(context.Context, *ResetClockRequest) (*ResetClockResponse, error)
-	// TakeSnapshot makes this node's state durable and shortens its log.
+	// TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb member.
 	TakeSnapshot(context.Context, *TakeSnapshotRequest) (*TakeSnapshotResponse, error)
-	// Backup streams a consistent copy of this node's state, as of one log index, or the log
-	// entries since an earlier backup. It has every write that was acknowledged before the call:
-	// NO_LEADER or NOT_CAUGHT_UP if the node cannot confirm that. One runs at a time on a node.
+	// Backup streams a consistent copy of the answering node's state at one log index, or the log entries since an
+	// earlier backup. Unless allow_stale is set, the backup has every write that was acknowledged before the call. The
+	// call fails with NO_LEADER or NOT_CAUGHT_UP if the node cannot confirm that. A node runs one backup at a time. The
+	// call needs the verb backup.
 	Backup(*BackupRequest, grpc.ServerStreamingServer[BackupResponse]) error
-	// Audit is one step in comparing what the nodes hold while they run. Whoever compares
-	// chooses a place of the log that no node has come to, has each node pin its state there
-	// (arm), has the log go on beyond it (advance), and then reads the pinned states side by
-	// side (part). The SDK's Audit and the command line's "audit --state" do all of it. arm,
-	// part and end are for the node that is asked; advance goes to the leader.
+	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
+	// Audit and "tidemark audit --state" perform all steps.
+	//
+	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (arm). It
+	// then moves the log past the index (advance), compares the digests of the pinned states (part), and releases the
+	// states (end). The step advance is forwarded to the leader. The other steps apply to the answering node.
 	Audit(context.Context, *AuditRequest) (*AuditResponse, error)
-	// Erase is one step in removing redacted, edited, trimmed and deleted text from the nodes' files before their
-	// deadline. Whoever erases gets a log index (begin), waits until the members have applied it, has the log go on
-	// (advance), and asks each member until it is done (before). The SDK's Erase and "tidemark erase" do all of it.
-	// begin and advance go to the leader; before is for the node that is asked.
+	// Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
+	// usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
+	//
+	// The caller gets a log index (begin), waits until the members have applied it, and adds a further log entry
+	// (advance). It then calls each member until that member is done (before). The steps begin and advance are forwarded
+	// to the leader. The step before applies to the answering node.
 	Erase(context.Context, *EraseRequest) (*EraseResponse, error)
-	// ListUserErasures lists the erasures of users that have not ended, the oldest first. It is linearizable. It names
-	// the users, as the audit trail does, and therefore needs the verb audit.
+	// ListUserErasures returns one page of the erasures of users that are still running, the oldest first. It is
+	// linearizable. It needs the verb audit, because it names the users.
 	ListUserErasures(context.Context, *ListUserErasuresRequest) (*ListUserErasuresResponse, error)
-	// ReportBackup tells this node what has become of a backup. The other nodes learn it within seconds. It needs the
-	// verb backup, and no leader. The metadata tidemark-backup-keep-for says how long the schedule keeps backups, such as
-	// 336h. The archive's default grace follows it.
+	// ReportBackup tells the answering node that a backup has begun, is stored or has failed, or that a schedule has
+	// ended. The other nodes learn of the report within seconds. The call needs the verb backup, and works without a
+	// leader.
+	//
+	// The optional metadata tidemark-backup-keep-for says how long the schedule keeps its backups, such as 336h. The
+	// archive's default grace period follows that time.
 	ReportBackup(context.Context, *ReportBackupRequest) (*ReportBackupResponse, error)
-	// ReportDeadlines tells this node when the credentials of a server expire, so that Status can warn of it. A report
-	// counts for three minutes. It needs the verb audit or changes, in any scope.
+	// ReportDeadlines tells the answering node when the credentials of a gateway, search server or hook server expire, so
+	// that Status can warn in time. A report is valid for three minutes. The call needs the verb audit, or the verb
+	// changes in any scope.
 	ReportDeadlines(context.Context, *ReportDeadlinesRequest) (*ReportDeadlinesResponse, error)
 	mustEmbedUnimplementedClusterServiceServer()
 }

@@ -22,16 +22,21 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// DeviceFrame is a request. Requests are done one after the other, and each gets one answer. At most 32, with 1 MiB
-// together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
-// begin meanwhile, and are answered after it.
+// DeviceFrame is a request from a device to a gateway; see docs/reference/gateway.md. The gateway handles requests in
+// order, and gives each one answer. An ack may wait 30 ms to be batched with those of other devices. Later acks,
+// appends and signals begin meanwhile, and are answered after it.
 //
-// The fields 34 to 39 need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
-// report with the id 0 gets no answer, and does not count.
+// At most 32 requests, with 1 MiB together, may be unanswered. More end the session. In version 2 of the protocol,
+// which adds the extensions, the limit is 64 requests. Reports, and in version 2 signals with the id 0, get no answer
+// and count only towards the 1 MiB. A field that needs version 2 must not be sent in version 1.
 type DeviceFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Chosen by the device, and returned with the answer. It should not be 0.
+	// id is a number that the device chooses, and that the gateway returns with the answer. A request that expects an
+	// answer should not use 0, because the gateway's own frames have that id.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// In version 1, a frame that sets none of them is answered by a problem. In version 2, such a frame is answered by
+	// done once all earlier reports are confirmed. It gets no answer if its id is 0 and it has frames, report or history.
+	//
 	// Types that are valid to be assigned to Request:
 	//
 	//	*DeviceFrame_Hello
@@ -61,26 +66,33 @@ type DeviceFrame struct {
 	//	*DeviceFrame_Search
 	//	*DeviceFrame_Checkpoint
 	Request isDeviceFrame_Request `protobuf_oneof:"request"`
-	// The answer to a sync or a read may have withheld messages. Send this only after a request has failed with WITHHELD:
-	// such a request costs the gateway more.
+	// accept_withheld lets the answer to a sync or a read contain withheld messages, which have expired and come without
+	// their content. If it is false, such a request fails with WITHHELD. Set it only after that failure, because it makes
+	// the request more costly for the gateway.
 	AcceptWithheld bool `protobuf:"varint,33,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
-	// Further requests of the same act of the user, each with its own id. They follow this frame's request, and have no
-	// frames, report or history of their own. Consecutive reads, subscribes and opens among them cost one read at one node.
+	// frames holds up to 64 further requests of the same user action, each with its own id. They follow this frame's
+	// request, and must not have frames, report or history themselves. Consecutive reads, subscribes and opens among them
+	// share one read at one node. The field is optional, and needs version 2.
 	Frames []*DeviceFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
-	// It precedes the frame's requests, and cannot go with a hello. A frame that has an id and no request is answered by
-	// done once all reports so far are confirmed.
+	// report raises the device's delivered marks and its user's read marks, before the frame's requests are handled. The
+	// gateway confirms it by GatewayFrame.confirmed, not by an answer. The field is optional, needs version 2, and must
+	// not be in the same frame as a hello.
 	Report *Report `protobuf:"bytes,36,opt,name=report,proto3" json:"report,omitempty"`
-	// From this frame on, the session's appends and reports fail with HISTORY_CHANGED in any other history.
-	// If a sync_dialogs in this frame fails or shows another history, the requests after it fail with NOT_ATTEMPTED.
+	// history binds the session to a cluster id and an epoch from an earlier answer. From this frame on, appends and
+	// reports fail with HISTORY_CHANGED if the cluster has another history, as after a restore. If a sync_dialogs in this
+	// frame fails or shows another history, the frame's later requests fail with NOT_ATTEMPTED. The field needs version
+	// 2. If it is absent, any earlier binding stays.
 	History *History `protobuf:"bytes,37,opt,name=history,proto3" json:"history,omitempty"`
-	// With append: the id of an earlier append that is unanswered. Unless that is applied or refused for good, this one
-	// fails with NOT_ATTEMPTED.
+	// after is the id of an earlier, unanswered append that this frame's append must not overtake. This append fails with
+	// NOT_ATTEMPTED unless the earlier one was applied or permanently refused. The field needs version 2. If it is 0, the
+	// append is attempted whatever happened to earlier ones.
 	After uint64 `protobuf:"varint,38,opt,name=after,proto3" json:"after,omitempty"`
-	// With an append that has the attribute tidemark.salt: the answer may have an echo. It may then wait 100 ms for that,
-	// while later answers pass it.
+	// accept_echo lets the answer to this frame's append carry an echo in place of a separate copy of the message. The
+	// append must have the attribute tidemark.salt. The answer may then wait 100 ms for the echo, and later answers may
+	// overtake it. The field needs version 2. If it is false, the device receives its own message like any other.
 	AcceptEcho bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
-	// With list_participants: the answer may have participants_hash in place of the participants. Send this only after an
-	// answer of this connection has had a participants_version.
+	// accept_hash asks that the answer to this frame's list_participants leave out the participants, and carry
+	// participants_hash instead. If it is false, the answer lists the participants.
 	AcceptHash    bool `protobuf:"varint,50,opt,name=accept_hash,json=acceptHash,proto3" json:"accept_hash,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -418,115 +430,146 @@ type isDeviceFrame_Request interface {
 }
 
 type DeviceFrame_Hello struct {
-	// The first request. Wait for its answer before sending more than 64 KiB in one frame.
+	// hello signs the device in, and must be the first request of a session. The answer is welcome. Until that arrives,
+	// a frame may have at most 64 KiB.
 	Hello *Hello `protobuf:"bytes,2,opt,name=hello,proto3,oneof"`
 }
 
 type DeviceFrame_Ping struct {
-	// Answered at once, also before earlier requests.
+	// ping keeps the session alive. The answer is pong, which does not wait for the answers to earlier requests. The
+	// gateway drops the pong while the device is behind in reading.
 	Ping *Ping `protobuf:"bytes,3,opt,name=ping,proto3,oneof"`
 }
 
 type DeviceFrame_Renew struct {
-	// A new token of the same user. The answer is a welcome.
+	// renew is a new token of the same user, which replaces the session's token. The answer is welcome. If the request
+	// fails, the old token stays in use.
 	Renew string `protobuf:"bytes,4,opt,name=renew,proto3,oneof"`
 }
 
 type DeviceFrame_Subscribe struct {
+	// subscribe starts subscriptions to timelines. The answer is done.
 	Subscribe *Subscribe `protobuf:"bytes,5,opt,name=subscribe,proto3,oneof"`
 }
 
 type DeviceFrame_Unsubscribe struct {
-	// A timeline. Nothing of it follows the answer.
+	// unsubscribe is the id of a timeline whose subscription ends. The answer is done, and no frame of that
+	// subscription follows it.
 	Unsubscribe string `protobuf:"bytes,6,opt,name=unsubscribe,proto3,oneof"`
 }
 
 type DeviceFrame_Append struct {
-	// These are calls of the API, made with the device's token. Their answers have at most 256 KiB, or one message.
+	// append calls Append with the device's token. The answer is append.
 	Append *AppendRequest `protobuf:"bytes,7,opt,name=append,proto3,oneof"`
 }
 
 type DeviceFrame_Ack struct {
+	// ack calls Ack with the device's token. The answer is ack.
 	Ack *AckRequest `protobuf:"bytes,8,opt,name=ack,proto3,oneof"`
 }
 
 type DeviceFrame_Sync struct {
+	// sync calls Sync with the device's token. The answer is sync, with at most 256 KiB or a single message.
 	Sync *SyncRequest `protobuf:"bytes,9,opt,name=sync,proto3,oneof"`
 }
 
 type DeviceFrame_Revise struct {
-	// An edit has the whole content, as with replace: a device merges by itself.
+	// revise calls Revise with the device's token. The answer is revise. An edit always replaces the whole content, as
+	// if replace were set, so the device must merge changes itself.
 	Revise *ReviseRequest `protobuf:"bytes,10,opt,name=revise,proto3,oneof"`
 }
 
 type DeviceFrame_Read struct {
+	// read calls Read with the device's token. The answer is read, with at most 256 KiB or a single message.
 	Read *ReadRequest `protobuf:"bytes,11,opt,name=read,proto3,oneof"`
 }
 
 type DeviceFrame_Verify struct {
+	// verify calls Verify with the device's token. The answer is verify.
 	Verify *VerifyRequest `protobuf:"bytes,12,opt,name=verify,proto3,oneof"`
 }
 
 type DeviceFrame_ListCursors struct {
+	// list_cursors calls ListCursors with the device's token. The answer is list_cursors, with at most 400 cursors.
 	ListCursors *ListCursorsRequest `protobuf:"bytes,13,opt,name=list_cursors,json=listCursors,proto3,oneof"`
 }
 
 type DeviceFrame_Signal struct {
+	// signal calls Signal with the device's token. The answer is signalled. In version 2, a signal with the id 0 gets
+	// no answer.
 	Signal *SignalRequest `protobuf:"bytes,14,opt,name=signal,proto3,oneof"`
 }
 
 type DeviceFrame_Watch struct {
+	// watch replaces the set of users and timelines whose presence and receipts the session receives. The answer is
+	// done.
 	Watch *Watch `protobuf:"bytes,15,opt,name=watch,proto3,oneof"`
 }
 
 type DeviceFrame_SetParticipants struct {
+	// set_participants calls SetParticipants with the device's token. The answer is set_participants.
 	SetParticipants *SetParticipantsRequest `protobuf:"bytes,25,opt,name=set_participants,json=setParticipants,proto3,oneof"`
 }
 
 type DeviceFrame_ListParticipants struct {
+	// list_participants calls ListParticipants with the device's token. The answer is list_participants, with at most
+	// 400 participants.
 	ListParticipants *ListParticipantsRequest `protobuf:"bytes,26,opt,name=list_participants,json=listParticipants,proto3,oneof"`
 }
 
 type DeviceFrame_UpdateDialogs struct {
+	// update_dialogs calls UpdateDialogs with the device's token. The answer is update_dialogs.
 	UpdateDialogs *UpdateDialogsRequest `protobuf:"bytes,28,opt,name=update_dialogs,json=updateDialogs,proto3,oneof"`
 }
 
 type DeviceFrame_ListDialogs struct {
+	// list_dialogs calls ListDialogs with the device's token. The answer is list_dialogs, with a page of at most 256
+	// KiB.
 	ListDialogs *ListDialogsRequest `protobuf:"bytes,29,opt,name=list_dialogs,json=listDialogs,proto3,oneof"`
 }
 
 type DeviceFrame_SyncDialogs struct {
+	// sync_dialogs calls SyncDialogs with the device's token. The answer is sync_dialogs, with a page of at most 256
+	// KiB. After the first such request, the session receives dialogs_changed whenever it should sync again.
 	SyncDialogs *SyncDialogsRequest `protobuf:"bytes,30,opt,name=sync_dialogs,json=syncDialogs,proto3,oneof"`
 }
 
 type DeviceFrame_CountTags struct {
+	// count_tags calls CountTags with the device's token. The answer is count_tags.
 	CountTags *CountTagsRequest `protobuf:"bytes,32,opt,name=count_tags,json=countTags,proto3,oneof"`
 }
 
 type DeviceFrame_Open struct {
+	// open subscribes to a conversation that is on the device's screen. The answer is opened. The field needs version
+	// 2.
 	Open *Open `protobuf:"bytes,34,opt,name=open,proto3,oneof"`
 }
 
 type DeviceFrame_ListThreads struct {
-	// These three work in both versions.
+	// list_threads calls ListThreads with the device's token. The answer is list_threads, with a page of at most 256
+	// KiB.
 	ListThreads *ListThreadsRequest `protobuf:"bytes,40,opt,name=list_threads,json=listThreads,proto3,oneof"`
 }
 
 type DeviceFrame_UpdateBlocks struct {
+	// update_blocks calls UpdateBlocks with the device's token. The answer is update_blocks.
 	UpdateBlocks *UpdateBlocksRequest `protobuf:"bytes,41,opt,name=update_blocks,json=updateBlocks,proto3,oneof"`
 }
 
 type DeviceFrame_ListBlocks struct {
+	// list_blocks calls ListBlocks with the device's token. The answer is list_blocks.
 	ListBlocks *ListBlocksRequest `protobuf:"bytes,42,opt,name=list_blocks,json=listBlocks,proto3,oneof"`
 }
 
 type DeviceFrame_Search struct {
-	// Send this only if the welcome has searches. Later requests do not wait for it, and may be answered first.
+	// search calls Search with the device's token, and fails unless Welcome.searches is true. The answer is search.
+	// Later requests do not wait for a search, and may be answered first.
 	Search *SearchRequest `protobuf:"bytes,43,opt,name=search,proto3,oneof"`
 }
 
 type DeviceFrame_Checkpoint struct {
-	// The number of a checkpoint that the device has read. Send it at once, with the id 0. It gets no answer.
+	// checkpoint returns the number of a GatewayFrame.checkpoint that the device has read, which lets the gateway send
+	// more backlog. Send it at once, in a frame with the id 0. It gets no answer, and needs version 2.
 	Checkpoint uint64 `protobuf:"varint,47,opt,name=checkpoint,proto3,oneof"`
 }
 
@@ -582,13 +625,17 @@ func (*DeviceFrame_Search) isDeviceFrame_Request() {}
 
 func (*DeviceFrame_Checkpoint) isDeviceFrame_Request() {}
 
-// Open shows a conversation, and is answered by opened. It subscribes, but leaves out the messages that the session gets
-// through the user's inbox. It also brings the conversation's receipts. A session has at most 32 open conversations.
-// A refusal comes as a frame "ended". That frame, an unsubscribe and a subscribe each close the conversation.
+// Open subscribes to a conversation that is on the device's screen. Unlike a plain subscription, it also brings the
+// conversation's receipts, and leaves out the messages that the session receives through the user's inbox.
+//
+// A session has at most 32 open conversations. A refusal arrives as a frame "ended". That frame closes the
+// conversation, and so does an unsubscribe or a subscribe for the same timeline.
 type Open struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	Follow *Follow                `protobuf:"bytes,1,opt,name=follow,proto3" json:"follow,omitempty"`
-	// Up to 32 timelines to unsubscribe from first. That is done even if the cluster then fails.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// follow names the conversation, and where its messages begin. It is required, and must not set background.
+	Follow *Follow `protobuf:"bytes,1,opt,name=follow,proto3" json:"follow,omitempty"`
+	// close lists up to 32 timelines to unsubscribe from first. They are closed even if the cluster then fails to answer.
+	// If the list is empty, all other subscriptions stay.
 	Close         []string `protobuf:"bytes,2,rep,name=close,proto3" json:"close,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -638,13 +685,16 @@ func (x *Open) GetClose() []string {
 	return nil
 }
 
+// Opened is the answer to an Open. It has the conversation's current cursors, or counts in place of them.
 type Opened struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Up to 400 cursors that the user may see, without timeline and log_index.
+	// marks holds up to 400 cursors that the user may see, without timeline and log_index. It is empty if receipt_counts
+	// is present, if the conversation does not exist yet, or if the open was refused.
 	Marks []*Receipt `protobuf:"bytes,1,rep,name=marks,proto3" json:"marks,omitempty"`
-	// If there are more, list_cursors continues with this token.
+	// next_page_token is the page_token with which list_cursors returns the remaining cursors. It is empty if there are
+	// no more.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	// In place of marks, if the conversation is large.
+	// receipt_counts replaces marks in a large conversation. It is absent in a small one.
 	ReceiptCounts *ReceiptCounts `protobuf:"bytes,3,opt,name=receipt_counts,json=receiptCounts,proto3" json:"receipt_counts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -701,12 +751,14 @@ func (x *Opened) GetReceiptCounts() *ReceiptCounts {
 	return nil
 }
 
-// Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed.
+// Report tells the gateway what a device has stored, and what its user has read. The device must keep each mark until
+// GatewayFrame.confirmed covers its report.
 type Report struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Counts the reports of a connection, from 1.
+	// number identifies the report in GatewayFrame.confirmed and ReportFailed. It counts the reports of a connection from
+	// 1. A number that is not above the previous one ends the session.
 	Number uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
-	// 1 to 256, each of another timeline.
+	// marks holds 1 to 256 marks, each for a different timeline. It is required.
 	Marks         []*Mark `protobuf:"bytes,2,rep,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -756,15 +808,18 @@ func (x *Report) GetMarks() []*Mark {
 	return nil
 }
 
-// Mark raises cursors. 0 leaves one as it is, and at least one must be given.
+// Mark raises the cursors of a device and its user in one timeline. At least one of its SeqIds must be above 0.
 type Mark struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The delivered mark of the reader USER#DEVICE.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// stored_seq_id raises the delivered mark of the reader USER#DEVICE to this SeqId. If it is 0, that mark stays as it
+	// is.
 	StoredSeqId uint64 `protobuf:"varint,2,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
-	// The read mark of the reader USER.
+	// read_seq_id raises the read mark of the reader USER to this SeqId. If it is 0, it raises nothing.
 	ReadSeqId uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	// As in AckItem, for the reader USER.
+	// main_read_seq_id raises the read mark of the reader USER to this SeqId, but leaves the replies in collapsed threads
+	// unread. It has no effect unless it is above read_seq_id.
 	MainReadSeqId uint64 `protobuf:"varint,4,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -828,14 +883,19 @@ func (x *Mark) GetMainReadSeqId() uint64 {
 	return 0
 }
 
-// ReportFailed precedes the confirmation of a report of which something has failed.
+// ReportFailed says that all or part of a report has failed. It arrives before the confirmation that covers the report.
 type ReportFailed struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	Number uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
-	// Any of its marks may not have been applied. Report them again, after the time that the problem names.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// number is the number of the report.
+	Number uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	// problem is an error of the whole report, after which any of its marks may not have been applied. If it has
+	// retry_after_millis, report the marks again after that time. The field is absent if only single marks were refused.
 	Problem *Problem `protobuf:"bytes,2,opt,name=problem,proto3" json:"problem,omitempty"`
-	// The marks that were refused, as in AckResponse.failed. They hold up no others.
-	Stored        []*TimelineError `protobuf:"bytes,3,rep,name=stored,proto3" json:"stored,omitempty"`
+	// stored lists the timelines whose stored_seq_id was refused, each with its error. A refused mark does not affect the
+	// others. The list is empty if none was refused.
+	Stored []*TimelineError `protobuf:"bytes,3,rep,name=stored,proto3" json:"stored,omitempty"`
+	// read lists the timelines whose read_seq_id or main_read_seq_id was refused, each with its error. A refused mark
+	// does not affect the others. The list is empty if none was refused.
 	Read          []*TimelineError `protobuf:"bytes,4,rep,name=read,proto3" json:"read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -899,21 +959,26 @@ func (x *ReportFailed) GetRead() []*TimelineError {
 	return nil
 }
 
-// Echo makes the answer to an append stand for a frame "messages", at the same place among the frames. The message has
-// the request's content, and the answer's seq_id, server_time and digest. Such an answer has no position, and is never a
-// duplicate.
+// Echo makes the answer to an append also stand for the frame "messages" that would have delivered the same message, at
+// the same place among the frames. The device builds the message from the content of its request, and from the answer's
+// seq_id, server_time and digest. Such an answer has no position, and is never a duplicate.
 type Echo struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The entry of the user's inbox that has the message as its source. If this is 0, the answer stands for the message in
-	// its own timeline.
-	InboxSeqId  uint64 `protobuf:"varint,1,opt,name=inbox_seq_id,json=inboxSeqId,proto3" json:"inbox_seq_id,omitempty"`
+	// inbox_seq_id is the SeqId of the entry in the user's inbox that refers to the message. If it is 0, the answer
+	// stands for the message in its own timeline, and not for an inbox entry.
+	InboxSeqId uint64 `protobuf:"varint,1,opt,name=inbox_seq_id,json=inboxSeqId,proto3" json:"inbox_seq_id,omitempty"`
+	// inbox_digest is the digest of the inbox entry. It is empty if inbox_seq_id is 0.
 	InboxDigest []byte `protobuf:"bytes,2,opt,name=inbox_digest,json=inboxDigest,proto3" json:"inbox_digest,omitempty"`
-	// Only if it differs from the message's.
+	// inbox_server_time is the server time of the inbox entry. It is absent if it equals the message's server time, or if
+	// inbox_seq_id is 0.
 	InboxServerTime *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=inbox_server_time,json=inboxServerTime,proto3" json:"inbox_server_time,omitempty"`
-	// As in Message.
-	Silent        bool                   `protobuf:"varint,4,opt,name=silent,proto3" json:"silent,omitempty"`
-	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	ThreadSeqId   uint64                 `protobuf:"varint,6,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
+	// silent is true if the message is silent: it never counts as unread, and is never a preview.
+	Silent bool `protobuf:"varint,4,opt,name=silent,proto3" json:"silent,omitempty"`
+	// expires_at is when the message expires. It is absent if the message has no expiry.
+	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	// thread_seq_id is the SeqId of the root of the thread in which the message is a reply. It is 0 if the message is not
+	// a reply.
+	ThreadSeqId   uint64 `protobuf:"varint,6,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -990,20 +1055,27 @@ func (x *Echo) GetThreadSeqId() uint64 {
 	return 0
 }
 
+// Hello is the first request of a session. It signs the device in, and can start subscriptions.
 type Hello struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// An API key or a JSON Web Token, unless the handshake had one in a header or a cookie.
+	// token is an API key or a JSON Web Token. If it is empty, the gateway uses the token from the Authorization header
+	// or the cookie of the HTTP request. A cluster without certificates needs no token.
 	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
-	// Who the user is, if the cluster has no certificates. Otherwise it is the principal of the token.
+	// user is the name of the user, and is required in a cluster without certificates. In a cluster with certificates,
+	// the user is the token's principal, and this field must be empty or equal to that name.
 	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	// Tells the devices of a user apart: 1 to 64 bytes. A second connection of a device replaces the first.
+	// device distinguishes the devices of one user. It is required, and has 1 to 64 bytes. A second connection with the
+	// same user and device replaces the first.
 	Device string `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
-	// As in Subscribe.
+	// subscribe lists up to 1,024 timelines to subscribe to at once, as a Subscribe request does. If it is empty, the
+	// session follows only the timeline "broadcast", provided that its user may.
 	Subscribe []*Follow `protobuf:"bytes,4,rep,name=subscribe,proto3" json:"subscribe,omitempty"`
-	// A label of the metrics of delivery: up to 32 letters, digits and "._+/-".
+	// app_version labels the session in the gateway's delivery metrics. The gateway keeps the first 32 bytes, and
+	// replaces unprintable characters. The field may be empty.
 	AppVersion string `protobuf:"bytes,5,opt,name=app_version,json=appVersion,proto3" json:"app_version,omitempty"`
-	// Asks for coming_bytes before each frame of more than 8 KiB. A WebSocket shows only whole frames, so a slow link would
-	// otherwise look like a dead one. Set it only in version 2.
+	// announce_large asks for a frame coming_bytes before each frame of more than 8 KiB. A WebSocket shows only whole
+	// frames, so a slow link could otherwise look like a dead one. If the field is false, the gateway announces no
+	// frames.
 	AnnounceLarge bool `protobuf:"varint,6,opt,name=announce_large,json=announceLarge,proto3" json:"announce_large,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1081,15 +1153,19 @@ func (x *Hello) GetAnnounceLarge() bool {
 	return false
 }
 
-// Watch replaces what the session watches, and is answered by done. What the user may not read is left out.
+// Watch replaces the set of users and timelines whose presence and receipts the session receives. The gateway leaves
+// out, without an error, whatever the user may not read.
 type Watch struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Up to 1,024 users. The presence of each comes at once, and after each change. It needs read on presence/USER.
+	// presence lists up to 1,024 users. The session receives the presence of each at once, and after each change. That
+	// needs the verb read on presence/USER. If the list is empty, the session watches nobody's presence.
 	Presence []string `protobuf:"bytes,1,rep,name=presence,proto3" json:"presence,omitempty"`
-	// Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them.
+	// receipts lists up to 32 timelines. The session receives a receipt whenever any reader acknowledges something in one
+	// of them. If the list is empty, the session watches no timeline's receipts.
 	Receipts []string `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
-	// Asks for frames "receipts" in their place: five times a second at most, with the newest receipt of each
-	// reader, and up to 256 readers in a frame. Set it only if the welcome has merges_receipts.
+	// merge_receipts asks for the receipts in batches, as frames "receipts", at most five times a second. A batch has
+	// only the newest receipt of each reader, and up to 256 readers in a frame. If the field is false, each receipt
+	// arrives at once in a frame "receipt".
 	MergeReceipts bool `protobuf:"varint,3,opt,name=merge_receipts,json=mergeReceipts,proto3" json:"merge_receipts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1146,6 +1222,7 @@ func (x *Watch) GetMergeReceipts() bool {
 	return false
 }
 
+// Ping shows the gateway that the device is still connected. The answer is a Pong.
 type Ping struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1182,10 +1259,12 @@ func (*Ping) Descriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{9}
 }
 
-// Subscribe is answered by done. A subscription that is refused gets a frame "ended".
+// Subscribe starts subscriptions to timelines. Each subscription that is refused gets a frame "ended", and the request
+// as a whole is still answered by done.
 type Subscribe struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A session has at most 1,024 subscriptions, each to another timeline.
+	// timelines lists the subscriptions to start. Each replaces any earlier subscription to the same timeline. A session
+	// has at most 1,024 subscriptions. If the list is empty, the request does nothing.
 	Timelines     []*Follow `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1228,21 +1307,27 @@ func (x *Subscribe) GetTimelines() []*Follow {
 	return nil
 }
 
-// Follow asks for the messages of a timeline, which need not exist yet.
+// Follow asks for the messages of one timeline: first the stored ones after a given SeqId, and then each new one.
 type Follow struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The last SeqId that the device has, and its digest if the device knows it. A device that has what the
-	// timeline does not have is refused with DIVERGED.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline, which need not exist yet. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// after_seq_id is the last SeqId that the device already has. The subscription begins with the next one. If the field
+	// is 0 and newest is false, the subscription begins with the oldest message.
 	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
-	Digest     []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Begins after the last message instead. caught_up says which that is.
+	// digest is the 16-byte digest of the entry after_seq_id in the device's copy. If the timeline does not have that
+	// entry with that digest, the subscription is refused with DIVERGED. If the field is empty, no digest is compared.
+	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
+	// newest makes the subscription begin after the timeline's last message, whose SeqId the frame caught_up reports. It
+	// must not be combined with after_seq_id. If it is false, after_seq_id sets the start.
 	Newest bool `protobuf:"varint,4,opt,name=newest,proto3" json:"newest,omitempty"`
-	// Leaves out reactions. The next message then has a gap, and an open conversation gets frames "reacted". Set it only
-	// in version 2.
+	// without_reactions leaves out the entries that are reactions. The message after them then has a gap, and an open
+	// conversation receives counts in frames "reacted" instead. The field needs version 2, and is not allowed for an
+	// inbox. If it is false, reactions arrive like other messages.
 	WithoutReactions bool `protobuf:"varint,5,opt,name=without_reactions,json=withoutReactions,proto3" json:"without_reactions,omitempty"`
-	// Nobody looks at the timeline: no signals come, and silent entries may wait for another frame. Set it only in
-	// version 2.
+	// background says that the timeline is not on the screen. The subscription then receives no signals, and silent
+	// entries may be delayed until another frame is sent. The field needs version 2. If it is false, signals and all
+	// entries arrive at once.
 	Background    bool `protobuf:"varint,6,opt,name=background,proto3" json:"background,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1320,15 +1405,19 @@ func (x *Follow) GetBackground() bool {
 	return false
 }
 
-// Reacted has the new counts of an open conversation, a few times a second at most.
+// Reacted carries the new reaction counts of an open conversation that sets without_reactions. It arrives at most four
+// times a second.
 type Reacted struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The counts include the reactions up to this SeqId.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the conversation.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// last_seq_id is the SeqId up to which the counts include the reactions, inclusive.
 	LastSeqId uint64 `protobuf:"varint,2,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// Of the messages whose reactions have changed. They have neither replies nor own.
+	// summaries holds the counts of the messages whose reactions have changed. The summaries have no reply counts, and
+	// never set own. The list can be empty if incomplete is true.
 	Summaries []*MessageSummary `protobuf:"bytes,3,rep,name=summaries,proto3" json:"summaries,omitempty"`
-	// Other counts may have changed too: ask for those on the screen.
+	// incomplete is true if the counts of other messages may have changed too. The device should then fetch the counts of
+	// the messages on its screen with count_tags.
 	Incomplete    bool `protobuf:"varint,4,opt,name=incomplete,proto3" json:"incomplete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1392,11 +1481,14 @@ func (x *Reacted) GetIncomplete() bool {
 	return false
 }
 
-// GatewayFrame is an answer, or news.
+// GatewayFrame is a frame from a gateway to a device: the answer to a request, or an update that the gateway sends by
+// itself. See docs/reference/gateway.md.
 type GatewayFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// That of the request, or 0 for news.
+	// id is the id of the request that the frame answers. It is 0 in an update.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// A frame that sets none of them only carries other frames, in its field frames.
+	//
 	// Types that are valid to be assigned to Content:
 	//
 	//	*GatewayFrame_Welcome
@@ -1440,13 +1532,16 @@ type GatewayFrame struct {
 	//	*GatewayFrame_ReceiptCounts
 	//	*GatewayFrame_Checkpoint
 	Content isGatewayFrame_Content `protobuf_oneof:"content"`
-	// In version 2, frames that leave together come in one that has nothing else. Take them in order.
+	// frames holds several frames that the gateway sends together, which happens only in version 2. Handle them in order.
+	// A frame that has this field has no other.
 	Frames []*GatewayFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
-	// Only with append, if the request had accept_echo.
+	// echo makes the answer to an append also stand for the delivery of the appended message. It is absent unless the
+	// request set accept_echo, and can be absent even then.
 	Echo *Echo `protobuf:"bytes,39,opt,name=echo,proto3" json:"echo,omitempty"`
-	// Only with list_participants, if the request had accept_hash and the page was the last one: the first 18 bytes of a
-	// SHA-256, in base64. It covers a line "USER FIRST_SEQ_ID JOINED_AT" for each participant, with the time in
-	// milliseconds. Without participants, it covers recipients_version in decimal.
+	// participants_hash replaces the participants in the answer to a list_participants with accept_hash. It is the first
+	// 18 bytes of a SHA-256, in base64. The hash covers one line "USER FIRST_SEQ_ID JOINED_AT" for each participant of
+	// the page, with the time in milliseconds since 1970. Without participants, it covers recipients_version in decimal.
+	// The field is empty if further pages follow, and in all other frames.
 	ParticipantsHash string `protobuf:"bytes,50,opt,name=participants_hash,json=participantsHash,proto3" json:"participants_hash,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -1882,182 +1977,219 @@ type isGatewayFrame_Content interface {
 }
 
 type GatewayFrame_Welcome struct {
-	// Answers.
+	// welcome answers a hello or a renew.
 	Welcome *Welcome `protobuf:"bytes,2,opt,name=welcome,proto3,oneof"`
 }
 
 type GatewayFrame_Pong struct {
+	// pong answers a ping.
 	Pong *Pong `protobuf:"bytes,3,opt,name=pong,proto3,oneof"`
 }
 
 type GatewayFrame_Done struct {
+	// done answers a successful request that has no result, such as subscribe, unsubscribe or watch.
 	Done *Done `protobuf:"bytes,4,opt,name=done,proto3,oneof"`
 }
 
 type GatewayFrame_Problem struct {
+	// problem answers any request that has failed.
 	Problem *Problem `protobuf:"bytes,5,opt,name=problem,proto3,oneof"`
 }
 
 type GatewayFrame_Append struct {
+	// append answers an append with the response of Append.
 	Append *AppendResponse `protobuf:"bytes,7,opt,name=append,proto3,oneof"`
 }
 
 type GatewayFrame_Ack struct {
+	// ack answers an ack with the response of Ack.
 	Ack *AckResponse `protobuf:"bytes,8,opt,name=ack,proto3,oneof"`
 }
 
 type GatewayFrame_Sync struct {
+	// sync answers a sync with the response of Sync.
 	Sync *SyncResponse `protobuf:"bytes,9,opt,name=sync,proto3,oneof"`
 }
 
 type GatewayFrame_Revise struct {
+	// revise answers a revise with the response of Revise.
 	Revise *ReviseResponse `protobuf:"bytes,10,opt,name=revise,proto3,oneof"`
 }
 
 type GatewayFrame_Read struct {
+	// read answers a read with the response of Read.
 	Read *ReadResponse `protobuf:"bytes,11,opt,name=read,proto3,oneof"`
 }
 
 type GatewayFrame_Verify struct {
+	// verify answers a verify with the response of Verify.
 	Verify *VerifyResponse `protobuf:"bytes,12,opt,name=verify,proto3,oneof"`
 }
 
 type GatewayFrame_ListCursors struct {
+	// list_cursors answers a list_cursors with the response of ListCursors.
 	ListCursors *ListCursorsResponse `protobuf:"bytes,13,opt,name=list_cursors,json=listCursors,proto3,oneof"`
 }
 
 type GatewayFrame_Signalled struct {
+	// signalled answers a signal with the response of Signal.
 	Signalled *SignalResponse `protobuf:"bytes,14,opt,name=signalled,proto3,oneof"`
 }
 
 type GatewayFrame_SetParticipants struct {
+	// set_participants answers a set_participants with the response of SetParticipants.
 	SetParticipants *SetParticipantsResponse `protobuf:"bytes,25,opt,name=set_participants,json=setParticipants,proto3,oneof"`
 }
 
 type GatewayFrame_ListParticipants struct {
+	// list_participants answers a list_participants with the response of ListParticipants.
 	ListParticipants *ListParticipantsResponse `protobuf:"bytes,26,opt,name=list_participants,json=listParticipants,proto3,oneof"`
 }
 
 type GatewayFrame_UpdateDialogs struct {
+	// update_dialogs answers an update_dialogs with the response of UpdateDialogs.
 	UpdateDialogs *UpdateDialogsResponse `protobuf:"bytes,28,opt,name=update_dialogs,json=updateDialogs,proto3,oneof"`
 }
 
 type GatewayFrame_ListDialogs struct {
+	// list_dialogs answers a list_dialogs with the response of ListDialogs.
 	ListDialogs *ListDialogsResponse `protobuf:"bytes,29,opt,name=list_dialogs,json=listDialogs,proto3,oneof"`
 }
 
 type GatewayFrame_SyncDialogs struct {
+	// sync_dialogs answers a sync_dialogs with the response of SyncDialogs.
 	SyncDialogs *SyncDialogsResponse `protobuf:"bytes,30,opt,name=sync_dialogs,json=syncDialogs,proto3,oneof"`
 }
 
 type GatewayFrame_CountTags struct {
+	// count_tags answers a count_tags with the response of CountTags.
 	CountTags *CountTagsResponse `protobuf:"bytes,32,opt,name=count_tags,json=countTags,proto3,oneof"`
 }
 
 type GatewayFrame_Opened struct {
+	// opened answers an open.
 	Opened *Opened `protobuf:"bytes,34,opt,name=opened,proto3,oneof"`
 }
 
 type GatewayFrame_ListThreads struct {
+	// list_threads answers a list_threads with the response of ListThreads.
 	ListThreads *ListThreadsResponse `protobuf:"bytes,40,opt,name=list_threads,json=listThreads,proto3,oneof"`
 }
 
 type GatewayFrame_UpdateBlocks struct {
+	// update_blocks answers an update_blocks with the response of UpdateBlocks.
 	UpdateBlocks *UpdateBlocksResponse `protobuf:"bytes,41,opt,name=update_blocks,json=updateBlocks,proto3,oneof"`
 }
 
 type GatewayFrame_ListBlocks struct {
+	// list_blocks answers a list_blocks with the response of ListBlocks.
 	ListBlocks *ListBlocksResponse `protobuf:"bytes,42,opt,name=list_blocks,json=listBlocks,proto3,oneof"`
 }
 
 type GatewayFrame_Search struct {
+	// search answers a search with the response of Search.
 	Search *SearchResponse `protobuf:"bytes,43,opt,name=search,proto3,oneof"`
 }
 
 type GatewayFrame_Messages struct {
-	// The next messages of one timeline. They follow the start, or the last frame about it, without a gap.
+	// messages delivers the next messages of one subscribed timeline. They continue from the start of the subscription,
+	// or from the previous frame about that timeline. Only the messages that an Open or without_reactions leaves out
+	// are missing.
 	Messages *TailMessages `protobuf:"bytes,16,opt,name=messages,proto3,oneof"`
 }
 
 type GatewayFrame_CaughtUp struct {
-	// The subscription has had everything up to this SeqId, and is live from now on.
+	// caught_up says that a subscription has delivered everything up to the given SeqId, and is live from now on.
 	CaughtUp *TimelineMark `protobuf:"bytes,17,opt,name=caught_up,json=caughtUp,proto3,oneof"`
 }
 
 type GatewayFrame_Head struct {
-	// The device reads too slowly, or a message is withheld.
-	// The timeline has messages up to this SeqId that were not sent: get them by sync.
+	// head says that the timeline has messages up to the given SeqId that the gateway did not send. The device reads
+	// too slowly, or a message has expired and is withheld. Fetch the missing messages with sync.
 	Head *TimelineMark `protobuf:"bytes,18,opt,name=head,proto3,oneof"`
 }
 
 type GatewayFrame_Trimmed struct {
-	// Messages before this SeqId are gone, and were not sent.
+	// trimmed says that the messages before the given SeqId were not sent, because they are deleted or are hidden from
+	// the user.
 	Trimmed *TimelineMark `protobuf:"bytes,19,opt,name=trimmed,proto3,oneof"`
 }
 
 type GatewayFrame_Ended struct {
-	// A subscription was refused or has ended. The metadata "timeline" says which.
+	// ended says that a subscription was refused or has ended. The key "timeline" in its metadata names the
+	// subscription.
 	Ended *Problem `protobuf:"bytes,20,opt,name=ended,proto3,oneof"`
 }
 
 type GatewayFrame_Goodbye struct {
-	// The last frame. Come again after retry_after_millis; without it, not before something has changed.
+	// goodbye is the last frame of a session, and says why the session ends. If it has retry_after_millis, reconnect
+	// after that time. Otherwise do not reconnect until the cause is fixed, for example by a new token.
 	Goodbye *Problem `protobuf:"bytes,21,opt,name=goodbye,proto3,oneof"`
 }
 
 type GatewayFrame_Signal struct {
-	// These two may be lost, and are left out while the device has much to read. A signal is for one timeline that the
-	// session follows live. A receipt is of a watched timeline, or has a read mark or floor of the user's own.
+	// signal delivers a signal for one timeline that the session has open or follows live. Signals may be lost, and are
+	// dropped while the device is behind in reading.
 	Signal *SignalRequest `protobuf:"bytes,22,opt,name=signal,proto3,oneof"`
 }
 
 type GatewayFrame_Receipt struct {
+	// receipt delivers a cursor of a watched timeline, or a read mark or floor of the session's own user. Receipts may
+	// be lost, and are dropped while the device is behind in reading.
 	Receipt *Receipt `protobuf:"bytes,23,opt,name=receipt,proto3,oneof"`
 }
 
 type GatewayFrame_Presence struct {
+	// presence delivers the number of connected devices of a watched user, when the watch begins and after each change.
 	Presence *Presence `protobuf:"bytes,24,opt,name=presence,proto3,oneof"`
 }
 
 type GatewayFrame_Receipts struct {
-	// Stands for a frame "receipt" for each of them.
+	// receipts delivers several receipts of one timeline, for an open conversation or a watch with merge_receipts.
+	// Handle each as if it had arrived in a frame "receipt".
 	Receipts *Receipts `protobuf:"bytes,27,opt,name=receipts,proto3,oneof"`
 }
 
 type GatewayFrame_DialogsChanged struct {
-	// Comes only after the session has sent sync_dialogs, and asks it to do so again. It is never lost, but one
-	// frame can stand for many changes. None need come for a message that the inbox has, or for the session's own
-	// ack or update_dialogs.
+	// dialogs_changed asks the device to send sync_dialogs again, and arrives only after the session's first
+	// sync_dialogs. It is never lost, but one frame can stand for many changes. The gateway may omit it for a message
+	// that arrives through the inbox, and for the session's own ack or update_dialogs.
 	DialogsChanged *DialogsChanged `protobuf:"bytes,31,opt,name=dialogs_changed,json=dialogsChanged,proto3,oneof"`
 }
 
 type GatewayFrame_ReportFailed struct {
+	// report_failed says that all or part of a report has failed.
 	ReportFailed *ReportFailed `protobuf:"bytes,36,opt,name=report_failed,json=reportFailed,proto3,oneof"`
 }
 
 type GatewayFrame_Confirmed struct {
-	// The marks of all reports up to this number are durable, but for those that report_failed has named. It waits for
-	// another frame to leave with.
+	// confirmed is the number of the report up to which all reports are finished, inclusive. Their marks are durable,
+	// except for those that report_failed has named. The gateway delays this frame by up to 8 seconds, to send it
+	// together with another one.
 	Confirmed uint64 `protobuf:"varint,37,opt,name=confirmed,proto3,oneof"`
 }
 
 type GatewayFrame_ComingBytes struct {
-	// The next frame has this many bytes before compression. This one comes alone, and only with Hello.announce_large.
+	// coming_bytes announces the size of the next frame in bytes, before compression. It arrives only if
+	// Hello.announce_large is set, and never inside frames.
 	ComingBytes uint32 `protobuf:"varint,44,opt,name=coming_bytes,json=comingBytes,proto3,oneof"`
 }
 
 type GatewayFrame_Reacted struct {
+	// reacted delivers the new reaction counts of an open conversation that sets without_reactions.
 	Reacted *Reacted `protobuf:"bytes,45,opt,name=reacted,proto3,oneof"`
 }
 
 type GatewayFrame_ReceiptCounts struct {
-	// A large open conversation gets these in place of other users' receipts. One that has only a timeline says that the
-	// conversation has become small, and that receipts follow.
+	// receipt_counts replaces the receipts of other users in a large open conversation. If it has only a timeline, the
+	// conversation has become small, and single receipts follow again.
 	ReceiptCounts *ReceiptCounts `protobuf:"bytes,46,opt,name=receipt_counts,json=receiptCounts,proto3,oneof"`
 }
 
 type GatewayFrame_Checkpoint struct {
-	// Comes alone, and only to a device that has asked for credit. Backlogs pause until the device returns this number.
+	// checkpoint is a number that the device must return at once in DeviceFrame.checkpoint, or its backlogs pause. It
+	// arrives only if the device has asked for credit, the flow control described in docs/reference/gateway.md. It
+	// never arrives inside frames.
 	Checkpoint uint64 `protobuf:"varint,47,opt,name=checkpoint,proto3,oneof"`
 }
 
@@ -2141,10 +2273,11 @@ func (*GatewayFrame_ReceiptCounts) isGatewayFrame_Content() {}
 
 func (*GatewayFrame_Checkpoint) isGatewayFrame_Content() {}
 
-// Receipts are of one watched timeline, and of different readers.
+// Receipts is a batch of receipts of one timeline.
 type Receipts struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Receipts      []*Receipt             `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// receipts holds up to 256 receipts, each of a different reader.
+	Receipts      []*Receipt `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2186,24 +2319,28 @@ func (x *Receipts) GetReceipts() []*Receipt {
 	return nil
 }
 
+// Welcome is the answer to a hello or a renew. It says that the device is signed in.
 type Welcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// Send a ping, or any other frame, at least this often. A device that is silent for twice as long is dropped.
+	// user is the name of the session's user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// heartbeat_millis is the longest time, in milliseconds, that the device should let pass without sending a ping or
+	// another frame. The gateway closes a WebSocket that is silent for twice as long.
 	HeartbeatMillis uint32 `protobuf:"varint,2,opt,name=heartbeat_millis,json=heartbeatMillis,proto3" json:"heartbeat_millis,omitempty"`
-	// When the token ends the session, unless it is renewed. It does not depend on the device's clock.
+	// expires_in_millis is the time in milliseconds until the token expires and the session ends, unless the device sends
+	// renew first. It does not depend on the device's clock. It is absent if the token does not expire.
 	ExpiresInMillis *uint64 `protobuf:"varint,3,opt,name=expires_in_millis,json=expiresInMillis,proto3,oneof" json:"expires_in_millis,omitempty"`
-	// It is always true.
+	// merges_receipts says that the gateway supports Watch.merge_receipts. It is always true.
 	MergesReceipts bool `protobuf:"varint,4,opt,name=merges_receipts,json=mergesReceipts,proto3" json:"merges_receipts,omitempty"`
-	// It is always true.
+	// knows_dialogs says that the gateway supports the requests about dialogs. It is always true.
 	KnowsDialogs bool `protobuf:"varint,5,opt,name=knows_dialogs,json=knowsDialogs,proto3" json:"knows_dialogs,omitempty"`
-	// It is always true.
+	// knows_tags says that the gateway supports tags, including count_tags. It is always true.
 	KnowsTags bool `protobuf:"varint,6,opt,name=knows_tags,json=knowsTags,proto3" json:"knows_tags,omitempty"`
-	// It is always true.
+	// knows_withheld says that the gateway supports DeviceFrame.accept_withheld. It is always true.
 	KnowsWithheld bool `protobuf:"varint,7,opt,name=knows_withheld,json=knowsWithheld,proto3" json:"knows_withheld,omitempty"`
-	// It is always true.
+	// knows_terms says that the gateway supports a message's expiry and thread as fields of their own. It is always true.
 	KnowsTerms bool `protobuf:"varint,8,opt,name=knows_terms,json=knowsTerms,proto3" json:"knows_terms,omitempty"`
-	// The gateway has a search server to pass searches to.
+	// searches is true if the gateway has a search server, and therefore accepts the request search.
 	Searches      bool `protobuf:"varint,9,opt,name=searches,proto3" json:"searches,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2302,11 +2439,14 @@ func (x *Welcome) GetSearches() bool {
 	return false
 }
 
+// Pong is the answer to a Ping.
 type Pong struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The gateway reaches a cluster that has a leader. Until it does, requests fail and no news comes.
+	// cluster_available is true if the gateway reaches a cluster that has a leader. While it is false, requests fail and
+	// no updates arrive.
 	ClusterAvailable bool `protobuf:"varint,1,opt,name=cluster_available,json=clusterAvailable,proto3" json:"cluster_available,omitempty"`
-	// The gateway's wall clock, in milliseconds since 1970. A device can measure the offset of its own by it.
+	// clock_millis is the gateway's wall clock, in milliseconds since 1970. A device can use it to measure the offset of
+	// its own clock.
 	ClockMillis   int64 `protobuf:"varint,2,opt,name=clock_millis,json=clockMillis,proto3" json:"clock_millis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2356,6 +2496,7 @@ func (x *Pong) GetClockMillis() int64 {
 	return 0
 }
 
+// Done is the answer to a successful request that has no result.
 type Done struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2392,9 +2533,11 @@ func (*Done) Descriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_gateway_proto_rawDescGZIP(), []int{17}
 }
 
+// DialogsChanged tells a device that its user's dialogs may have changed, and that it should send sync_dialogs again.
 type DialogsChanged struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The user's grants may have changed. Try again what was refused.
+	// access is true if the user's grants may have changed too. The device should then retry the subscriptions and
+	// requests that were refused.
 	Access        bool `protobuf:"varint,1,opt,name=access,proto3" json:"access,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2437,25 +2580,38 @@ func (x *DialogsChanged) GetAccess() bool {
 	return false
 }
 
-// PushRequest is the body of POST /v1/push. It is one append, with the rights of the caller.
+// PushRequest is the body of POST /v1/push at a gateway. A push is one append with the caller's rights, or one signal
+// if it is ephemeral. It must name its recipients by timeline, users, devices or broadcast.
 type PushRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// As in AppendRequest. The header Idempotency-Key may have the message id.
-	MessageId  string            `protobuf:"bytes,1,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	Sender     string            `protobuf:"bytes,2,opt,name=sender,proto3" json:"sender,omitempty"`
-	Type       string            `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
-	Payload    []byte            `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
+	// message_id identifies the message in 1 to 255 bytes, and makes a retry idempotent. It is required unless the header
+	// Idempotency-Key has the id, or the push is ephemeral.
+	MessageId string `protobuf:"bytes,1,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
+	// sender names who sends the message, in at most 255 bytes. A caller needs the verb append-as to leave it empty, or
+	// to name anyone but itself or one of its devices.
+	Sender string `protobuf:"bytes,2,opt,name=sender,proto3" json:"sender,omitempty"`
+	// type is the application's name for the kind of message. It has at most 255 bytes, and may be empty.
+	Type string `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
+	// payload is the body of the message. It has at most 256 KiB, or 16 KiB in an ephemeral push, and may be empty.
+	Payload []byte `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
+	// attributes holds pairs of strings that are stored with the message, with at most 4 KiB together. It may be empty.
 	Attributes map[string]string `protobuf:"bytes,5,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Alone: the message goes to this timeline and the inboxes of its recipient set. With users or devices: where
-	// the message is kept; by default in "push".
+	// timeline is the id of the timeline that stores the message. Without users and devices, the message also goes to the
+	// inboxes of that timeline's recipient set. If the field is empty, a push to users or devices is stored in the
+	// timeline "push".
 	Timeline string `protobuf:"bytes,6,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Up to 1,000 together. A user gets it in inbox/USER, and a device USER#DEVICE in inbox/USER/DEVICE.
-	Users   []string `protobuf:"bytes,7,rep,name=users,proto3" json:"users,omitempty"`
+	// users lists the users who receive the message, each in inbox/USER. A name must not contain "/". The list may be
+	// empty, and has at most 1,000 names together with devices.
+	Users []string `protobuf:"bytes,7,rep,name=users,proto3" json:"users,omitempty"`
+	// devices lists the devices that receive the message. Each has the form USER#DEVICE, and receives the message in
+	// inbox/USER/DEVICE. The list may be empty, and has at most 1,000 names together with users.
 	Devices []string `protobuf:"bytes,8,rep,name=devices,proto3" json:"devices,omitempty"`
-	// To the timeline "broadcast", which every session follows if it may. It excludes the three fields above.
+	// broadcast sends the message to the timeline "broadcast", which every session follows if its user may. It must not
+	// be combined with timeline, users or devices. If it is false, one of those three is required.
 	Broadcast bool `protobuf:"varint,9,opt,name=broadcast,proto3" json:"broadcast,omitempty"`
-	// Makes it a signal in place of an append: never stored, and only for devices that follow the timeline or the inbox
-	// now. It has no message id and no attributes, and reaches no recipient set.
+	// ephemeral sends a signal instead of appending a message. The signal is never stored, and reaches only the devices
+	// that currently follow the named inboxes, or else the timeline. It reaches no recipient set, and must have neither a
+	// message id nor attributes. If the field is false, the push is durable.
 	Ephemeral     bool `protobuf:"varint,10,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

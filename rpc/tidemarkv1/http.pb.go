@@ -21,23 +21,31 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// MessagePage is a ReadResponse without what changes at each append, so that it can be cached.
+// MessagePage is one page of a timeline, as the HTTP routes return it. It is a ReadResponse without the fields that
+// change with each append, so its ETag stays the same until the page itself changes.
 type MessagePage struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In rising order of SeqId in either direction, and contiguous unless the request leaves some out.
+	// messages holds the page in rising order of SeqId, whatever the direction of the read. The SeqIds have no gaps
+	// unless the request filters the messages. The list is empty if the page has no matching message.
 	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
-	// Of messages; 0 if there are none.
+	// first_seq_id is the SeqId of the first item of messages. It is 0 if the page is empty.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	LastSeqId  uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// There is more in the direction of the read.
+	// last_seq_id is the SeqId of the last item of messages. It is 0 if the page is empty.
+	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// has_more is true if the read can continue in its direction. The header Link then has the address of the next page.
 	HasMore bool `protobuf:"varint,4,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
-	// The digest before the first of messages.
+	// previous_digest is the digest of the timeline just before the first item of messages. A client needs it to verify
+	// the page's digest chain. Do not use it if the page is empty.
 	PreviousDigest []byte `protobuf:"bytes,5,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	// These two are as in ReadResponse.
+	// summaries has the reactions and reply counts of the page's messages, in the same order. It leaves out messages that
+	// have neither, and is empty unless the request sets with_summaries.
 	Summaries []*MessageSummary `protobuf:"bytes,6,rep,name=summaries,proto3" json:"summaries,omitempty"`
-	NextSeqId uint64            `protobuf:"varint,7,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
-	// A read with around_message_id sets this to the from_seq_id of the backward read that returns the page before. It is
-	// 0 if there is nothing older, and in all other reads.
+	// next_seq_id is the from_seq_id of the next page of a read that filters the messages. The next request must name the
+	// same direction. Such a page can be short or empty although has_more is true. The field is 0 if has_more is false,
+	// or if the read has no filter.
+	NextSeqId uint64 `protobuf:"varint,7,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
+	// older_seq_id is the from_seq_id of the backward read that returns the page before this one. Only a read with
+	// around_message_id sets it. It is 0 if there is nothing older, and in all other reads.
 	OlderSeqId    uint64 `protobuf:"varint,8,opt,name=older_seq_id,json=olderSeqId,proto3" json:"older_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -129,11 +137,13 @@ func (x *MessagePage) GetOlderSeqId() uint64 {
 	return 0
 }
 
-// TimelineMark is the data of the events "notice", "caught_up" and "trimmed".
+// TimelineMark names one SeqId of a timeline. It is the data of the Server-Sent Events "notice", "caught_up" and
+// "trimmed", and of a gateway's frames head, caught_up and trimmed.
 type TimelineMark struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The last SeqId of the timeline. Of "trimmed" it is the first one that is left.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_id is the timeline's last SeqId. In a "trimmed" event or frame, it is instead the first SeqId that remains.
 	SeqId         uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -183,20 +193,23 @@ func (x *TimelineMark) GetSeqId() uint64 {
 	return 0
 }
 
-// Problem is an error as RFC 9457 has it.
+// Problem describes an error in the format of RFC 9457. The HTTP routes and the gateways use it.
 type Problem struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The anchor of the reason in docs/errors.md, relative to the address that was called.
+	// type is the address of the reason's description in docs/errors.md. It is a path with an anchor, relative to the
+	// server that was called.
 	Type string `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
-	// The reason, such as MESSAGE_ID_CONFLICT.
+	// title is the reason for the error, such as MESSAGE_ID_CONFLICT. Programs should branch on this field.
 	Title string `protobuf:"bytes,2,opt,name=title,proto3" json:"title,omitempty"`
-	// The HTTP status.
+	// status is the HTTP status code of the error.
 	Status int32 `protobuf:"varint,3,opt,name=status,proto3" json:"status,omitempty"`
-	// For people.
+	// detail describes the error for people. Programs should not parse it.
 	Detail string `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
-	// What a program can use, such as the field. docs/errors.md lists it by reason.
+	// metadata holds details for programs, such as the name of an invalid field. It is empty if the reason has none. The
+	// keys of each reason are in docs/errors.md.
 	Metadata map[string]string `protobuf:"bytes,5,rep,name=metadata,proto3" json:"metadata,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// When to come again, if that can help. The header Retry-After has it in whole seconds.
+	// retry_after_millis is how long to wait before a retry, in milliseconds. The header Retry-After has the same time,
+	// rounded up to whole seconds. The field is absent if waiting alone does not help.
 	RetryAfterMillis *uint32 `protobuf:"varint,6,opt,name=retry_after_millis,json=retryAfterMillis,proto3,oneof" json:"retry_after_millis,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache

@@ -23,13 +23,15 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// SearchOrder says how Search sorts its hits.
 type SearchOrder int32
 
 const (
-	// The same as SEARCH_ORDER_NEWEST.
+	// SEARCH_ORDER_UNSPECIFIED has the same effect as SEARCH_ORDER_NEWEST.
 	SearchOrder_SEARCH_ORDER_UNSPECIFIED SearchOrder = 0
-	SearchOrder_SEARCH_ORDER_NEWEST      SearchOrder = 1
-	// The highest score first, and of equal scores the newest.
+	// SEARCH_ORDER_NEWEST sorts the hits by server time, the newest first.
+	SearchOrder_SEARCH_ORDER_NEWEST SearchOrder = 1
+	// SEARCH_ORDER_SCORE sorts the hits by score, the highest first. Among equal scores, the newest hit comes first.
 	SearchOrder_SEARCH_ORDER_SCORE SearchOrder = 2
 )
 
@@ -146,32 +148,40 @@ func (*EraseIndexResponse) Descriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_search_proto_rawDescGZIP(), []int{1}
 }
 
-// A hit meets all conditions of the request. An empty field is no condition.
+// SearchRequest lists the conditions of a search. A hit meets all of them.
 type SearchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Words and "phrases" that must occur, and -words that must not. At most 1,024 bytes and 64 words.
+	// query has the words and "quoted phrases" that a hit must contain, and with a leading "-" those that it must not
+	// contain; see docs/reference/search.md. It has at most 1,024 bytes and 64 words. If it is empty, any text matches.
 	Query string `protobuf:"bytes,1,opt,name=query,proto3" json:"query,omitempty"`
-	// Only timelines whose ids begin with this.
+	// prefix limits the search to the timelines whose ids begin with it. If it is empty, any id matches.
 	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// Only this timeline.
+	// timeline limits the search to the timeline with this id. If it is empty, any timeline matches.
 	Timeline string `protobuf:"bytes,3,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Only this sender. A user, such as "alice", includes its devices, such as "alice#phone".
+	// sender limits the search to the messages of this sender. A user, such as "alice", includes the user's devices, such
+	// as "alice#phone". If the field is empty, any sender matches.
 	Sender string `protobuf:"bytes,4,opt,name=sender,proto3" json:"sender,omitempty"`
-	Type   string `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`
-	// Attributes with exactly these values. At most 16.
+	// type limits the search to the messages of this type. If it is empty, any type matches.
+	Type string `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`
+	// attributes lists attributes that a hit must have with exactly these values: at most 16, with 4 KiB together. If it
+	// is empty, any attributes match.
 	Attributes map[string]string `protobuf:"bytes,6,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The server time is at or after since, and before until.
+	// since is the earliest server time of a hit, inclusive. If it is absent, there is no lower bound.
 	Since *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=since,proto3" json:"since,omitempty"`
+	// until is the server time before which a hit must lie, exclusive. If it is absent, there is no upper bound.
 	Until *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=until,proto3" json:"until,omitempty"`
-	// Find timelines by the values of their attributes, in place of messages.
-	Timelines bool        `protobuf:"varint,9,opt,name=timelines,proto3" json:"timelines,omitempty"`
-	Order     SearchOrder `protobuf:"varint,10,opt,name=order,proto3,enum=tidemark.v1.SearchOrder" json:"order,omitempty"`
-	// 20 by default, at most 100.
+	// timelines makes the call find timelines by the values of their attributes. It cannot be combined with sender or
+	// type. If it is false, the call finds messages.
+	Timelines bool `protobuf:"varint,9,opt,name=timelines,proto3" json:"timelines,omitempty"`
+	// order says how the hits are sorted. By default, the newest hit comes first.
+	Order SearchOrder `protobuf:"varint,10,opt,name=order,proto3,enum=tidemark.v1.SearchOrder" json:"order,omitempty"`
+	// page_size is the largest number of hits on the page, at most 100. If it is 0, the limit is 20.
 	PageSize uint32 `protobuf:"varint,11,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// The next_page_token of the page before. Keep the other fields as they were.
+	// page_token is the next_page_token of the previous page. Keep the other fields as they were for that page. If it is
+	// empty, the call returns the first page.
 	PageToken string `protobuf:"bytes,12,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	// The user, or USER#DEVICE, for whom the caller searches. In conversations, the search finds what that user's own
-	// token would find. Without a reader, the search has the caller's own rights.
+	// reader is the user, or USER#DEVICE, for whom the caller searches. In conversations, the search then finds what that
+	// user's own token would find. If the field is empty, the search has the caller's own rights.
 	Reader        string `protobuf:"bytes,13,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -300,19 +310,23 @@ func (x *SearchRequest) GetReader() string {
 
 type SearchResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Hits  []*SearchHit           `protobuf:"bytes,1,rep,name=hits,proto3" json:"hits,omitempty"`
-	// Empty on the last page.
+	// hits holds the page, in the requested order. It is empty if nothing matches.
+	Hits []*SearchHit `protobuf:"bytes,1,rep,name=hits,proto3" json:"hits,omitempty"`
+	// next_page_token is the opaque page_token for the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	// The hits on all pages. Absent if the caller may read too many timelines to list them.
+	// total is the number of hits on all pages together. It is absent if the caller may read too many timelines for the
+	// server to count exactly; see docs/reference/limits.md.
 	Total *uint64 `protobuf:"varint,3,opt,name=total,proto3,oneof" json:"total,omitempty"`
-	// The index has every change that was acknowledged longer ago than this. Absent while rebuilding.
+	// lag is how far the index may be behind the cluster: it has every change of messages that was acknowledged longer
+	// ago than this. The field does not cover the attributes of timelines. It is absent while the index is being rebuilt.
 	Lag *durationpb.Duration `protobuf:"bytes,4,opt,name=lag,proto3" json:"lag,omitempty"`
-	// The index is being built from scratch, and hits may be missing.
+	// rebuilding is true while the server builds its index from scratch. Hits may then be missing.
 	Rebuilding bool `protobuf:"varint,5,opt,name=rebuilding,proto3" json:"rebuilding,omitempty"`
-	// The server indexes only the timelines whose ids begin with this.
+	// indexed_prefix is the prefix of the ids of the timelines that the server indexes. It is empty if the server indexes
+	// all timelines, or if a gateway has merged the responses of several servers.
 	IndexedPrefix string `protobuf:"bytes,6,opt,name=indexed_prefix,json=indexedPrefix,proto3" json:"indexed_prefix,omitempty"`
-	// The server keeps a window of time, and has not searched the messages before this server time. Absent if it keeps
-	// all messages, and in a search for timelines.
+	// indexed_since is the server time before which no message was searched, because the server indexes only a window of
+	// time. It is absent if the server indexes messages of any age, and in a search for timelines.
 	IndexedSince  *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=indexed_since,json=indexedSince,proto3" json:"indexed_since,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -397,25 +411,36 @@ func (x *SearchResponse) GetIndexedSince() *timestamppb.Timestamp {
 	return nil
 }
 
-// SearchHit is a message, or a timeline.
+// SearchHit describes a message or a timeline that Search has found.
 type SearchHit struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// 0 for a timeline.
-	SeqId     uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the message's timeline, or of the timeline that was found.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_id is the SeqId of the message. It is 0 if the hit is a timeline.
+	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// message_id is the id that the sender gave the message. It is empty if the hit is a timeline.
 	MessageId string `protobuf:"bytes,3,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	Sender    string `protobuf:"bytes,4,opt,name=sender,proto3" json:"sender,omitempty"`
-	Type      string `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`
-	// For a timeline, when it was created.
+	// sender is the sender of the message. It is empty if the message has none, or if the hit is a timeline.
+	Sender string `protobuf:"bytes,4,opt,name=sender,proto3" json:"sender,omitempty"`
+	// type is the type of the message. It is empty if the message has none, or if the hit is a timeline.
+	Type string `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`
+	// server_time is when the message was appended, or when the timeline was created.
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
-	Attributes map[string]string      `protobuf:"bytes,7,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The text around the first match, in parts. It is plain text, never HTML.
+	// attributes holds the attributes of the message or the timeline. It is empty if there are none.
+	Attributes map[string]string `protobuf:"bytes,7,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// snippet holds about 240 bytes of the text around the first match, split into parts that match the query and parts
+	// that do not. The text is plain, never HTML, and "…" marks a cut. The list is empty if the hit has no text, for
+	// example because its payload is not UTF-8.
 	Snippet []*SnippetPart `protobuf:"bytes,8,rep,name=snippet,proto3" json:"snippet,omitempty"`
-	// It depends on the query and this hit alone.
+	// score measures how well the hit matches the query, and a higher score is better. It depends only on the query and
+	// this hit, not on the rest of the index.
 	Score float64 `protobuf:"fixed64,9,opt,name=score,proto3" json:"score,omitempty"`
-	// These two are as in Message. An app that keeps a hit must remove it at expires_at.
-	ExpiresAt     *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	ThreadSeqId   uint64                 `protobuf:"varint,11,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
+	// expires_at is when the message expires. An app that keeps the hit must remove it at that time. The field is absent
+	// if the message has no expiry, or if the hit is a timeline.
+	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	// thread_seq_id is the SeqId of the root of the thread in which the message is a reply. It is 0 if the message is not
+	// a reply, or if the hit is a timeline.
+	ThreadSeqId   uint64 `protobuf:"varint,11,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -527,10 +552,12 @@ func (x *SearchHit) GetThreadSeqId() uint64 {
 	return 0
 }
 
+// SnippetPart is one piece of the text of a hit. The parts of a snippet, joined in order, form the excerpt.
 type SnippetPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Text  string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
-	// The part is a word of the query.
+	// text is the piece of plain text.
+	Text string `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
+	// match is true if the piece matches a word or phrase of the query, so that an app can highlight it.
 	Match         bool `protobuf:"varint,2,opt,name=match,proto3" json:"match,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -29,13 +29,15 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
+// SearchService provides full-text search. A search server ("tidemark search serve") serves it, and nodes do not. See
+// docs/build/search.md.
 type SearchServiceClient interface {
-	// Search finds messages, or timelines by their attributes, among those that the caller may read.
-	// Only a search server answers it.
+	// Search finds messages, or timelines by their attributes, among those that the caller may read. A search server
+	// answers it, and a gateway with --search forwards it to its search servers.
 	Search(ctx context.Context, in *SearchRequest, opts ...grpc.CallOption) (*SearchResponse, error)
-	// EraseIndex returns when no file of this search server has text that was redacted, edited, trimmed or deleted
-	// before the call. It needs the verb admin, and can take as long as a rewrite of the index.
+	// EraseIndex purges removed text from the index of the answering search server. It returns when no file of that
+	// server has text that was redacted, edited, trimmed or deleted before the call. That can take as long as a rewrite
+	// of the whole index. The call needs the verb admin, and gateways do not forward it.
 	EraseIndex(ctx context.Context, in *EraseIndexRequest, opts ...grpc.CallOption) (*EraseIndexResponse, error)
 }
 
@@ -71,13 +73,15 @@ func (c *searchServiceClient) EraseIndex(ctx context.Context, in *EraseIndexRequ
 // All implementations must embed UnimplementedSearchServiceServer
 // for forward compatibility.
 //
-// SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
+// SearchService provides full-text search. A search server ("tidemark search serve") serves it, and nodes do not. See
+// docs/build/search.md.
 type SearchServiceServer interface {
-	// Search finds messages, or timelines by their attributes, among those that the caller may read.
-	// Only a search server answers it.
+	// Search finds messages, or timelines by their attributes, among those that the caller may read. A search server
+	// answers it, and a gateway with --search forwards it to its search servers.
 	Search(context.Context, *SearchRequest) (*SearchResponse, error)
-	// EraseIndex returns when no file of this search server has text that was redacted, edited, trimmed or deleted
-	// before the call. It needs the verb admin, and can take as long as a rewrite of the index.
+	// EraseIndex purges removed text from the index of the answering search server. It returns when no file of that
+	// server has text that was redacted, edited, trimmed or deleted before the call. That can take as long as a rewrite
+	// of the whole index. The call needs the verb admin, and gateways do not forward it.
 	EraseIndex(context.Context, *EraseIndexRequest) (*EraseIndexResponse, error)
 	mustEmbedUnimplementedSearchServiceServer()
 }

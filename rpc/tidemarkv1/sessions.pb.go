@@ -21,14 +21,20 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// SignalRequest is a signal: a note to connected devices that is never stored. A gateway also delivers signals to
+// devices in this form.
 type SignalRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 1,000. The caller needs what an append to each would need.
+	// timelines lists the 1 to 1,000 timelines whose followers receive the signal. It is required. A signal that a device
+	// receives has exactly one timeline.
 	Timelines []string `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// At most 255 bytes each.
+	// sender names who sends the signal, in at most 255 bytes. A caller needs the verb append-as to leave it empty, or to
+	// name anyone but itself or one of its devices.
 	Sender string `protobuf:"bytes,2,opt,name=sender,proto3" json:"sender,omitempty"`
-	Type   string `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
-	// At most 16 KiB.
+	// type is the application's name for the kind of signal, such as "typing". It has at most 255 bytes, and may be
+	// empty.
+	Type string `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
+	// payload is the content of the signal. It has at most 16 KiB, and may be empty.
 	Payload       []byte `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -94,7 +100,8 @@ func (x *SignalRequest) GetPayload() []byte {
 
 type SignalResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How many gateways it was passed to. Nobody knows whether a device gets it.
+	// gateways is the number of gateways to which the leader has forwarded the signal. It does not tell whether any
+	// device receives the signal. It is 0 if no gateway is attached, or if none has room for the signal.
 	Gateways      uint32 `protobuf:"varint,1,opt,name=gateways,proto3" json:"gateways,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -139,7 +146,7 @@ func (x *SignalResponse) GetGateways() uint32 {
 
 type GetPresenceRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Up to 1,024.
+	// users lists the names of at most 1,024 users. If it is empty, the response has no users.
 	Users         []string `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -184,9 +191,11 @@ func (x *GetPresenceRequest) GetUsers() []string {
 
 type GetPresenceResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In the order of the request. A user is left out unless the caller may read the timeline presence/USER.
+	// users holds the presence of the requested users, in the order of the request. It leaves out a user unless the
+	// caller may read the timeline presence/USER.
 	Users []*Presence `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
-	// False in the first seconds of a leader, when some gateways may not have found it yet.
+	// complete is false during the first 8 seconds of a new leader. Some gateways may not have reconnected by then, so
+	// the counts can be too low.
 	Complete      bool `protobuf:"varint,2,opt,name=complete,proto3" json:"complete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -236,10 +245,13 @@ func (x *GetPresenceResponse) GetComplete() bool {
 	return false
 }
 
+// Presence says with how many devices a user is online.
 type Presence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// The user's sessions at all gateways. 0 is offline. A user is always offline to those whom it has blocked.
+	// user is the name of the user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// devices is the number of the user's sessions at all gateways. It is 0 if the user is offline, or has blocked the
+	// user who asks.
 	Devices       uint32 `protobuf:"varint,2,opt,name=devices,proto3" json:"devices,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -291,18 +303,24 @@ func (x *Presence) GetDevices() uint32 {
 
 type ListSessionsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only the sessions of this user.
+	// user limits the list to the sessions of this user. If it is empty, the list has the sessions of all users.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// Only the sessions that follow one of these timelines, of which there are up to 1,000.
+	// timelines limits the list to the sessions that follow at least one of these timelines, of which there may be 1,000.
+	// If it is empty, subscriptions do not limit the list.
 	Timelines []string `protobuf:"bytes,2,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// At most 1,000; 0 is 100.
+	// limit is the largest number of sessions on the page, at most 1,000. If it is 0, the limit is 100.
 	Limit uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
-	// Only the sessions after this user and device. For the next page, give those of the last session.
-	AfterUser   string `protobuf:"bytes,4,opt,name=after_user,json=afterUser,proto3" json:"after_user,omitempty"`
+	// after_user is the user of the last session of the previous page. The page begins after the session that after_user
+	// and after_device name. If both are empty, the call returns the first page.
+	AfterUser string `protobuf:"bytes,4,opt,name=after_user,json=afterUser,proto3" json:"after_user,omitempty"`
+	// after_device is the device of the last session of the previous page. If it is empty, the page begins with the first
+	// session of after_user.
 	AfterDevice string `protobuf:"bytes,5,opt,name=after_device,json=afterDevice,proto3" json:"after_device,omitempty"`
-	// Only the sessions that are slow.
+	// slow_only limits the list to the sessions whose devices read too slowly to receive live messages. If it is false,
+	// the list has slow and other sessions.
 	SlowOnly bool `protobuf:"varint,6,opt,name=slow_only,json=slowOnly,proto3" json:"slow_only,omitempty"`
-	// Each gateway also reports its figures, which cover all its sessions.
+	// with_figures asks each gateway for its statistics, which cover all its sessions regardless of the filters. If it is
+	// false, the response has no figures.
 	WithFigures   bool `protobuf:"varint,7,opt,name=with_figures,json=withFigures,proto3" json:"with_figures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -389,14 +407,18 @@ func (x *ListSessionsRequest) GetWithFigures() bool {
 
 type ListSessionsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// By user and device.
+	// sessions holds the page, sorted by user and then by device. It is empty if no session matches.
 	Sessions []*Session `protobuf:"bytes,1,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	// There are more than these.
+	// truncated is true if more sessions match. For the next page, set after_user and after_device from the last session.
 	Truncated bool `protobuf:"varint,2,opt,name=truncated,proto3" json:"truncated,omitempty"`
-	// All gateways that are attached, and those of them that did not answer in time.
-	Gateways       []string `protobuf:"bytes,3,rep,name=gateways,proto3" json:"gateways,omitempty"`
+	// gateways lists the names of all gateways that are attached to the leader, in sorted order. It is empty if there are
+	// none.
+	Gateways []string `protobuf:"bytes,3,rep,name=gateways,proto3" json:"gateways,omitempty"`
+	// silent_gateways lists the names of the attached gateways that did not answer in time, and whose sessions are
+	// therefore missing. It is empty if all have answered.
 	SilentGateways []string `protobuf:"bytes,4,rep,name=silent_gateways,json=silentGateways,proto3" json:"silent_gateways,omitempty"`
-	// Only with with_figures, by gateway.
+	// figures holds the statistics of each gateway that has answered, sorted by its name. It is empty unless the request
+	// sets with_figures.
 	Figures       []*GatewayFigures `protobuf:"bytes,5,rep,name=figures,proto3" json:"figures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -467,16 +489,22 @@ func (x *ListSessionsResponse) GetFigures() []*GatewayFigures {
 	return nil
 }
 
-// GatewayFigures are what a gateway has counted since it started, as in its metrics, for all versions of apps together.
+// GatewayFigures holds the statistics of one gateway. They are taken from its metrics, and summed over all app
+// versions.
 type GatewayFigures struct {
-	state        protoimpl.MessageState `protogen:"open.v1"`
-	Gateway      string                 `protobuf:"bytes,1,opt,name=gateway,proto3" json:"gateway,omitempty"`
-	UptimeMillis uint64                 `protobuf:"varint,2,opt,name=uptime_millis,json=uptimeMillis,proto3" json:"uptime_millis,omitempty"`
-	// Those that are open now.
-	Sessions     uint32 `protobuf:"varint,3,opt,name=sessions,proto3" json:"sessions,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// gateway is the name of the gateway.
+	Gateway string `protobuf:"bytes,1,opt,name=gateway,proto3" json:"gateway,omitempty"`
+	// uptime_millis is the time since the gateway started, in milliseconds.
+	UptimeMillis uint64 `protobuf:"varint,2,opt,name=uptime_millis,json=uptimeMillis,proto3" json:"uptime_millis,omitempty"`
+	// sessions is the number of sessions that are open now.
+	Sessions uint32 `protobuf:"varint,3,opt,name=sessions,proto3" json:"sessions,omitempty"`
+	// slow_sessions is the number of open sessions whose devices currently read too slowly to receive live messages.
 	SlowSessions uint32 `protobuf:"varint,4,opt,name=slow_sessions,json=slowSessions,proto3" json:"slow_sessions,omitempty"`
-	// The upper bounds of the buckets of each stage, in rising order.
-	BucketSeconds []float64       `protobuf:"fixed64,5,rep,packed,name=bucket_seconds,json=bucketSeconds,proto3" json:"bucket_seconds,omitempty"`
+	// bucket_seconds holds the inclusive upper bounds of the latency histogram in StageFigures.buckets, in seconds and in
+	// rising order.
+	BucketSeconds []float64 `protobuf:"fixed64,5,rep,packed,name=bucket_seconds,json=bucketSeconds,proto3" json:"bucket_seconds,omitempty"`
+	// stages holds the counts of the delivery stages pushed, delivered and read since the gateway started.
 	Stages        []*StageFigures `protobuf:"bytes,6,rep,name=stages,proto3" json:"stages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -554,14 +582,18 @@ func (x *GatewayFigures) GetStages() []*StageFigures {
 	return nil
 }
 
-// StageFigures count the messages that have reached a stage. They fall when a gateway forgets a version of an app.
+// StageFigures counts the messages that have reached one stage of delivery at a gateway. The counts can fall, because a
+// gateway keeps the metrics of only a limited number of app versions.
 type StageFigures struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// pushed, delivered or read.
+	// stage is pushed for messages that were written to a connection. It is delivered or read for messages that the
+	// device has then acknowledged as such.
 	Stage string `protobuf:"bytes,1,opt,name=stage,proto3" json:"stage,omitempty"`
-	// Counted for each session.
+	// messages is the number of messages that have reached the stage. A message counts once for each session.
 	Messages uint64 `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"`
-	// How many times from the append were at most each of bucket_seconds, and then how many were measured.
+	// buckets is a cumulative histogram of the time from a message's append to the stage. Each item counts the
+	// measurements up to the corresponding bound in GatewayFigures.bucket_seconds. One further item at the end counts all
+	// measurements.
 	Buckets       []uint64 `protobuf:"varint,3,rep,packed,name=buckets,proto3" json:"buckets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -620,8 +652,9 @@ func (x *StageFigures) GetBuckets() []uint64 {
 
 type CloseSessionRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// 1 to 255 bytes.
+	// user is the name of the session's user. It is required.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// device is the name of the session's device, without "USER#". It is required, and has 1 to 255 bytes.
 	Device        string `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -673,7 +706,8 @@ func (x *CloseSessionRequest) GetDevice() string {
 
 type CloseSessionResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The leader knew the session, and tells its gateway. That is lost if the leader changes first.
+	// found is true if the leader knew the session, and is telling its gateway to close it. The session stays open if the
+	// leader changes before the gateway receives that order. The field is false if the leader knew no such session.
 	Found         bool `protobuf:"varint,1,opt,name=found,proto3" json:"found,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -716,30 +750,48 @@ func (x *CloseSessionResponse) GetFound() bool {
 	return false
 }
 
-// AttachRequest comes at least every two seconds. The first one follows the first response.
+// AttachRequest reports a gateway's changes to the leader. The gateway sends its first request after the first
+// response. It then sends one at least every two seconds, even if that is empty.
 type AttachRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only in the first: the gateway's name, and the most sessions that a user may have at all gateways.
-	Gateway    string `protobuf:"bytes,1,opt,name=gateway,proto3" json:"gateway,omitempty"`
+	// gateway is the name of the gateway, at most 320 bytes. It is required in the first request, and ignored in later
+	// ones.
+	Gateway string `protobuf:"bytes,1,opt,name=gateway,proto3" json:"gateway,omitempty"`
+	// max_devices is the largest number of sessions that a user may have at all gateways together, at most 1,024. Only
+	// the first request sets it. If it is 0, every new session exceeds the limit and is evicted.
 	MaxDevices uint32 `protobuf:"varint,2,opt,name=max_devices,json=maxDevices,proto3" json:"max_devices,omitempty"`
-	// In the order in which they happened.
-	Sessions []*SessionChange  `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	Watches  []*WatchChange    `protobuf:"bytes,4,rep,name=watches,proto3" json:"watches,omitempty"`
-	Answers  []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
-	// Only in the first: a random number of the process. The stream replaces any other with the same one.
+	// sessions lists the sessions that have begun or ended since the previous request, in the order of those events. It
+	// is empty if there are none.
+	Sessions []*SessionChange `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
+	// watches lists the changes to the set of timelines whose receipts, and users whose presence, the gateway wants. It
+	// is empty if the set is unchanged.
+	Watches []*WatchChange `protobuf:"bytes,4,rep,name=watches,proto3" json:"watches,omitempty"`
+	// answers holds the gateway's replies to AttachResponse.questions. It is empty if no reply is due.
+	Answers []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
+	// instance is a random number that identifies the gateway's process. The stream replaces any other stream with the
+	// same number, even if that number is 0. Only the first request sets it.
 	Instance uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
-	// Only in the first: the gateway lists the conversations that it follows, and needs no signals of others.
-	ListsFollows bool            `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
-	Follows      []*WatchChange  `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
-	Signals      []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
-	// Only in the first: the gateway acts on AttachResponse.blocks and private_receipts.
+	// lists_follows says that the gateway reports its conversations in follows, and needs other gateways' signals only
+	// for those. Only the first request sets it. If it is false, the gateway receives the signals of all conversations.
+	ListsFollows bool `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
+	// follows lists the changes to the set of conversations whose signals the gateway wants. It is empty if the set is
+	// unchanged, and is ignored without lists_follows.
+	Follows []*WatchChange `protobuf:"bytes,8,rep,name=follows,proto3" json:"follows,omitempty"`
+	// signals holds the signals of the gateway's devices that the gateway has authorized itself, and that the leader
+	// should relay. It is empty if there are none.
+	Signals []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
+	// keeps_privacy says that the gateway enforces AttachResponse.blocks and AttachResponse.private_receipts. Only the
+	// first request sets it. If it is false, the leader sends neither, and filters signals and receipts itself as far as
+	// it can.
 	KeepsPrivacy bool `protobuf:"varint,10,opt,name=keeps_privacy,json=keepsPrivacy,proto3" json:"keeps_privacy,omitempty"`
-	// Only in the first: the gateway gets streamed text only from
-	// backends and from unchecked_users.
-	RestrictStreaming bool     `protobuf:"varint,11,opt,name=restrict_streaming,json=restrictStreaming,proto3" json:"restrict_streaming,omitempty"`
-	UncheckedUsers    []string `protobuf:"bytes,12,rep,name=unchecked_users,json=uncheckedUsers,proto3" json:"unchecked_users,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// restrict_streaming asks for signals with streamed text only from backends, bots and unchecked_users. Only the first
+	// request sets it. If it is false, the gateway receives streamed text from any sender.
+	RestrictStreaming bool `protobuf:"varint,11,opt,name=restrict_streaming,json=restrictStreaming,proto3" json:"restrict_streaming,omitempty"`
+	// unchecked_users lists the users who may stream text despite restrict_streaming. Only the first request sets it. If
+	// it is empty, no user is exempt.
+	UncheckedUsers []string `protobuf:"bytes,12,rep,name=unchecked_users,json=uncheckedUsers,proto3" json:"unchecked_users,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *AttachRequest) Reset() {
@@ -856,12 +908,15 @@ func (x *AttachRequest) GetUncheckedUsers() []string {
 	return nil
 }
 
-// PassedSignal is a signal whose sender a gateway has judged. It goes to the other gateways that follow its conversation.
+// PassedSignal is a device's signal that its gateway has authorized. The leader relays it to the other gateways that
+// follow its conversation.
 type PassedSignal struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// For one conversation, on which the gateway has the verb tail. Any other signal is dropped.
+	// signal is the signal to relay. It must name exactly one conversation, on which the gateway has the verb tail. The
+	// leader drops any other signal.
 	Signal *SignalRequest `protobuf:"bytes,1,opt,name=signal,proto3" json:"signal,omitempty"`
-	// Unless it is 0, the signal also returns to its own gateway, with this number.
+	// session is the gateway's id of the sending session. If it is not 0, the leader also returns the signal to the
+	// sending gateway in AttachResponse.returned, for that gateway's other sessions.
 	Session       uint64 `protobuf:"varint,2,opt,name=session,proto3" json:"session,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -911,17 +966,22 @@ func (x *PassedSignal) GetSession() uint64 {
 	return 0
 }
 
+// SessionChange reports that a session has begun or ended at a gateway.
 type SessionChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Unique at the gateway.
-	Id     uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	User   string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// id identifies the session among those of its gateway.
+	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// user is the name of the session's user. It is required.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// device is the name of the session's device, at most 64 bytes.
 	Device string `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
-	// When it began, by AttachResponse.clock_micros. Neither a wall clock nor a delay on the way then decides which of
-	// two sessions is the newer one.
+	// began_micros is when the session began, in microseconds on the clock of AttachResponse.clock_micros. The leader
+	// uses it to decide which of two sessions is newer, regardless of wall clocks and network delays.
 	BeganMicros int64 `protobuf:"zigzag64,4,opt,name=began_micros,json=beganMicros,proto3" json:"began_micros,omitempty"`
-	Ended       bool  `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
-	// The device has not said which one it is, so this may be what is left of an earlier connection.
+	// ended is true if the session has ended, and false if it has begun.
+	Ended bool `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
+	// unnamed is true if the device gave no name of its own, so that the session may be left over from an earlier
+	// connection. If a user has too many sessions, the leader evicts unnamed ones first.
 	Unnamed       bool `protobuf:"varint,6,opt,name=unnamed,proto3" json:"unnamed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -999,13 +1059,18 @@ func (x *SessionChange) GetUnnamed() bool {
 	return false
 }
 
+// WatchChange reports that a gateway begins or ceases to need the receipts, presence or signals of a timeline.
 type WatchChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// presence/USER stands for the presence of a user, and any other timeline for its cursors.
+	// timeline is the id of the timeline, and is required. In AttachRequest.watches, presence/USER stands for the
+	// presence of that user, and any other id for the timeline's receipts. In AttachRequest.follows, the id stands for
+	// the conversation's signals.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Ended    bool   `protobuf:"varint,2,opt,name=ended,proto3" json:"ended,omitempty"`
-	// When the gateway began to listen, by AttachResponse.clock_micros. The leader passes on the receipts or signals since
-	// then that it still has.
+	// ended is true if the gateway no longer needs the timeline, and false if it begins to need it.
+	Ended bool `protobuf:"varint,2,opt,name=ended,proto3" json:"ended,omitempty"`
+	// since_micros is when the gateway began to need the timeline, in microseconds on the clock of
+	// AttachResponse.clock_micros. The leader replays the receipts or signals since that time that it still has. If the
+	// field is absent, the leader replays nothing.
 	SinceMicros   *int64 `protobuf:"zigzag64,3,opt,name=since_micros,json=sinceMicros,proto3,oneof" json:"since_micros,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1062,37 +1127,52 @@ func (x *WatchChange) GetSinceMicros() int64 {
 	return 0
 }
 
-// AttachResponse comes at once, and then at least every two seconds.
+// AttachResponse carries the leader's updates to a gateway. The leader sends the first response at once, and then one
+// at least every two seconds.
 type AttachResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A monotonic clock of the leader.
+	// clock_micros is the current value of a monotonic clock of the leader, in microseconds. It is comparable only with
+	// other values of the same leader.
 	ClockMicros uint64 `protobuf:"varint,1,opt,name=clock_micros,json=clockMicros,proto3" json:"clock_micros,omitempty"`
-	// Those of timelines on which the gateway has the verb tail. Some are left out if it does not keep up.
+	// signals holds new signals for timelines on which the gateway has the verb tail. The leader drops signals if the
+	// gateway does not keep up.
 	Signals []*SignalRequest `protobuf:"bytes,2,rep,name=signals,proto3" json:"signals,omitempty"`
-	// Of watched timelines, and the read marks of the gateway's users, if it has the verb read. Some may be left out.
+	// receipts holds new receipts of the watched timelines, and new read marks and floors of the gateway's users. It
+	// covers only timelines on which the gateway has the verb read. The leader drops receipts if the gateway does not
+	// keep up.
 	Receipts []*Receipt `protobuf:"bytes,3,rep,name=receipts,proto3" json:"receipts,omitempty"`
-	// Of a watched user, at once and after each change. None is left out but for a newer one.
+	// presence holds the presence of watched users, when a watch begins and after each change. The leader drops a value
+	// only in favor of a newer one. A new leader sends no presence during its first 8 seconds.
 	Presence []*Presence `protobuf:"bytes,4,rep,name=presence,proto3" json:"presence,omitempty"`
-	// Sessions that the gateway should close.
-	Evictions []*Eviction         `protobuf:"bytes,5,rep,name=evictions,proto3" json:"evictions,omitempty"`
+	// evictions lists the sessions that the gateway must close. It is empty if there are none.
+	Evictions []*Eviction `protobuf:"bytes,5,rep,name=evictions,proto3" json:"evictions,omitempty"`
+	// questions holds the ListSessions calls that the gateway should answer in AttachRequest.answers. It is empty if
+	// there are none.
 	Questions []*SessionsQuestion `protobuf:"bytes,6,rep,name=questions,proto3" json:"questions,omitempty"`
-	// The last SeqId of "_audit/removals" when signals and receipts were sent. The gateway passes them on only after
-	// it has acted on the removals up to there.
+	// removals_seq_id is the last SeqId of the timeline "_audit/removals", which records the removals of participants.
+	// The gateway must act on the removals up to this SeqId before it delivers the response's signals and receipts. The
+	// field is 0 if the response has neither, or if no removal is recorded.
 	RemovalsSeqId uint64 `protobuf:"varint,7,opt,name=removals_seq_id,json=removalsSeqId,proto3" json:"removals_seq_id,omitempty"`
-	// Of the gateway's users. None is left out, but those of one user may be merged.
+	// dialogs names the gateway's users whose dialogs have changed. The leader drops no notice, but may merge the notices
+	// of one user.
 	Dialogs []*DialogNotice `protobuf:"bytes,8,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
-	// The dialogs of any user may have changed without a notice.
+	// all_dialogs is true if the dialogs of any user may have changed without a notice in dialogs.
 	AllDialogs bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
-	// It is true in the first response.
+	// routes_signals says that the leader relays AttachRequest.signals. It is true in the first response, and false in
+	// later ones.
 	RoutesSignals bool `protobuf:"varint,10,opt,name=routes_signals,json=routesSignals,proto3" json:"routes_signals,omitempty"`
-	// The gateway's own signals that have a session. Some are left out, as of signals.
+	// returned holds the gateway's own signals whose session was not 0. The leader drops them if the gateway does not
+	// keep up.
 	Returned []*PassedSignal `protobuf:"bytes,11,rep,name=returned,proto3" json:"returned,omitempty"`
-	// Only with keeps_privacy. They come for each new session, after each change, and with the presence of a user who is
-	// online and has blocked somebody. They apply to the signals and the presence of the same response.
+	// blocks holds the block lists that the gateway needs: for each new session, after each change, and with the presence
+	// of an online user who has blocked somebody. The lists already apply to the signals and the presence in the same
+	// response. The field is empty without keeps_privacy.
 	Blocks []*UserBlocks `protobuf:"bytes,12,rep,name=blocks,proto3" json:"blocks,omitempty"`
-	// Only with keeps_privacy. They take the place of receipts that show a private deletion.
+	// private_receipts holds the receipts that would reveal to other users what a user has deleted only for itself. These
+	// receipts are not in receipts. The field is empty without keeps_privacy.
 	PrivateReceipts []*PrivateReceipt `protobuf:"bytes,13,rep,name=private_receipts,json=privateReceipts,proto3" json:"private_receipts,omitempty"`
-	// It is true in the first response.
+	// restricts_streaming says that the leader enforces AttachRequest.restrict_streaming. It is true in the first
+	// response, and false in later ones.
 	RestrictsStreaming bool `protobuf:"varint,14,opt,name=restricts_streaming,json=restrictsStreaming,proto3" json:"restricts_streaming,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
@@ -1226,14 +1306,18 @@ func (x *AttachResponse) GetRestrictsStreaming() bool {
 	return false
 }
 
-// UserBlocks says whose signals a user does not get, and who sees the user as offline. No device may get it.
+// UserBlocks tells a gateway whom a user has blocked. The user receives no signals from those users, and they see the
+// user as offline. A gateway must never send this message to a device.
 type UserBlocks struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// The 64-bit FNV-1a hash of each blocked user's name, in rising order.
+	// user is the name of the user who has set the blocks.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// hashes holds the 64-bit FNV-1a hash of each blocked user's name, in rising order. It is empty if the user has
+	// blocked nobody.
 	Hashes []uint64 `protobuf:"fixed64,2,rep,packed,name=hashes,proto3" json:"hashes,omitempty"`
-	// The user's sessions at the gateway, for which the leader tells each change from now on. Hold back the signals for a
-	// session until the stream has named it here.
+	// sessions lists the ids of the user's sessions at this gateway for which the leader reports each change of blocks
+	// from now on. The gateway must hold back a session's signals until the stream has listed the session here. The list
+	// is empty if the blocks only accompany the user's presence.
 	Sessions      []uint64 `protobuf:"varint,3,rep,packed,name=sessions,proto3" json:"sessions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1290,11 +1374,13 @@ func (x *UserBlocks) GetSessions() []uint64 {
 	return nil
 }
 
+// PrivateReceipt is a receipt in two versions, because the true one would reveal what a user has deleted only for
+// itself.
 type PrivateReceipt struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// For the sessions of the reader's user.
+	// own is the true receipt, for the sessions of the reader's own user.
 	Own *Receipt `protobuf:"bytes,1,opt,name=own,proto3" json:"own,omitempty"`
-	// For all others. If it is absent, they get nothing.
+	// shown is the receipt for the sessions of all other users. If it is absent, they receive nothing.
 	Shown         *Receipt `protobuf:"bytes,2,opt,name=shown,proto3" json:"shown,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1344,19 +1430,30 @@ func (x *PrivateReceipt) GetShown() *Receipt {
 	return nil
 }
 
-// Receipt is a cursor after an acknowledgement.
+// Receipt reports the state of a reader's cursor after an acknowledgement.
 type Receipt struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	Timeline       string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Reader         string                 `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
-	DeliveredSeqId uint64                 `protobuf:"varint,3,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
-	ReadSeqId      uint64                 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	FloorSeqId     uint64                 `protobuf:"varint,5,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	// The log index of the acknowledgement. Of two receipts for one cursor, the higher one counts.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the cursor's timeline. It is empty in Opened.marks.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// reader is the owner of the cursor, such as a user or USER#DEVICE.
+	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
+	// delivered_seq_id is the SeqId up to which the reader has received the timeline, inclusive. It is 0 if the reader
+	// has acknowledged nothing.
+	DeliveredSeqId uint64 `protobuf:"varint,3,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
+	// read_seq_id is the SeqId up to which the reader has read the timeline, inclusive. It is 0 if the reader has read
+	// nothing.
+	ReadSeqId uint64 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// floor_seq_id is the first SeqId that the reader may see, for example after clearing the history. It is 0 if the
+	// cursor has no floor.
+	FloorSeqId uint64 `protobuf:"varint,5,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
+	// log_index is the log index of the acknowledgement. Of two receipts for the same cursor, the one with the higher
+	// index is the newer. The field is 0 in Opened.marks.
 	LogIndex uint64 `protobuf:"varint,6,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
-	// The reader's user has acknowledged it, and nobody in its place.
+	// by_reader is true if the reader's own user has sent the acknowledgement. It is false if another caller has sent it
+	// on the user's behalf, and in a receipt that a gateway has built from a stored cursor.
 	ByReader bool `protobuf:"varint,7,opt,name=by_reader,json=byReader,proto3" json:"by_reader,omitempty"`
-	// As in Cursor.
+	// from_seq_id is the first SeqId for which the marks count as a receipt. Earlier messages were hidden from the
+	// reader's user, or were marked as read when the user joined. The field is 0 if the marks cover all messages.
 	FromSeqId     uint64 `protobuf:"varint,8,opt,name=from_seq_id,json=fromSeqId,proto3" json:"from_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1448,15 +1545,19 @@ func (x *Receipt) GetFromSeqId() uint64 {
 	return 0
 }
 
-// DialogNotice says that dialogs of a user have changed in a way that its inbox does not show.
+// DialogNotice tells a gateway that a user's dialogs have changed in a way that the user's inbox does not show.
 type DialogNotice struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// The log entry that has changed them, or 0 if the notice is merged or about all users of a timeline.
+	// user is the name of the user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// log_index is the index of the log entry that has changed the dialogs. It is 0 if the notice merges several changes,
+	// or concerns all users of a timeline.
 	LogIndex uint64 `protobuf:"varint,2,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
-	// How many commands of that entry have changed them.
+	// commands is the number of commands in the log entry log_index that have changed the user's dialogs. It is 0 if
+	// log_index is 0.
 	Commands uint32 `protobuf:"varint,3,opt,name=commands,proto3" json:"commands,omitempty"`
-	// If there are any, the notice is only about new entries of these timelines. A session that gets those needs none.
+	// posted lists timelines if the notice is only about their new entries. A session that subscribes to all of them
+	// needs no notice. If the list is empty, the notice can be about any change.
 	Posted        []string `protobuf:"bytes,4,rep,name=posted,proto3" json:"posted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1520,13 +1621,17 @@ func (x *DialogNotice) GetPosted() []string {
 	return nil
 }
 
+// Eviction tells a gateway to close a session. If neither replaced nor by_operator is true, the reason is that the user
+// has too many sessions.
 type Eviction struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	User  string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	// The same device has connected elsewhere.
+	// id is the session's id, as the gateway has reported it in SessionChange.id.
+	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// user is the name of the session's user.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// replaced is true if the same device has opened a newer session.
 	Replaced bool `protobuf:"varint,3,opt,name=replaced,proto3" json:"replaced,omitempty"`
-	// CloseSession asks for it. With neither of the two, the user has too many.
+	// by_operator is true if a call of CloseSession has asked for the eviction.
 	ByOperator    bool `protobuf:"varint,4,opt,name=by_operator,json=byOperator,proto3" json:"by_operator,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1590,10 +1695,13 @@ func (x *Eviction) GetByOperator() bool {
 	return false
 }
 
+// SessionsQuestion forwards a call of ListSessions from the leader to a gateway.
 type SessionsQuestion struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Request       *ListSessionsRequest   `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// id identifies the question. The gateway returns it in SessionsAnswer.id.
+	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// request is the caller's request. Its limit is never 0, because the leader has filled in the default.
+	Request       *ListSessionsRequest `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1642,12 +1750,18 @@ func (x *SessionsQuestion) GetRequest() *ListSessionsRequest {
 	return nil
 }
 
+// SessionsAnswer is a gateway's reply to a SessionsQuestion.
 type SessionsAnswer struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Sessions      []*Session             `protobuf:"bytes,2,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	Truncated     bool                   `protobuf:"varint,3,opt,name=truncated,proto3" json:"truncated,omitempty"`
-	Figures       *GatewayFigures        `protobuf:"bytes,4,opt,name=figures,proto3" json:"figures,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// id is the id of the question.
+	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// sessions holds the gateway's first matching sessions, sorted by user and then by device. It is empty if no session
+	// matches.
+	Sessions []*Session `protobuf:"bytes,2,rep,name=sessions,proto3" json:"sessions,omitempty"`
+	// truncated is true if the gateway has more matching sessions than it has listed.
+	Truncated bool `protobuf:"varint,3,opt,name=truncated,proto3" json:"truncated,omitempty"`
+	// figures holds the gateway's statistics. It is absent unless the request sets with_figures.
+	Figures       *GatewayFigures `protobuf:"bytes,4,opt,name=figures,proto3" json:"figures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

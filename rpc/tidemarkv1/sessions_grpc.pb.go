@@ -32,18 +32,26 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-// other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
+// SessionService reaches the devices that are connected to gateways now. A session is one connection of a device to a
+// gateway. The leader relays between the gateways, and keeps all of this state only in memory. Any node accepts these
+// calls, and forwards them to the leader. See docs/reference/gateway.md.
 type SessionServiceClient interface {
-	// Sends something to those who follow a timeline at a gateway now. It is never stored, and may be lost.
+	// Signal sends a transient note, such as "Ann is typing", to the devices that currently follow a timeline at a
+	// gateway. A signal is never stored, and may be lost. The caller needs the grants that an append to each of the
+	// timelines would need.
 	Signal(ctx context.Context, in *SignalRequest, opts ...grpc.CallOption) (*SignalResponse, error)
-	// Says with how many devices users are online.
+	// GetPresence returns the number of connected devices of each given user. It leaves out a user unless the caller may
+	// read the timeline presence/USER.
 	GetPresence(ctx context.Context, in *GetPresenceRequest, opts ...grpc.CallOption) (*GetPresenceResponse, error)
-	// Asks all gateways for sessions. It is meant for operators, and needs the verb audit.
+	// ListSessions asks all gateways for their sessions, and returns one page of them. It is meant for operators, and
+	// needs the verb audit.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
-	// Has a gateway close the session of a device, which may then connect again. It needs the verb admin.
+	// CloseSession has a gateway close the session of one device. The device may then reconnect. The call needs the verb
+	// admin.
 	CloseSession(ctx context.Context, in *CloseSessionRequest, opts ...grpc.CallOption) (*CloseSessionResponse, error)
-	// The stream of a gateway. It ends when the leader changes. The gateway then says everything again on a new one.
+	// Attach opens the stream between a gateway and the leader, and only gateways need it. The stream ends when the
+	// leader changes. The gateway then opens a new one, and reports all its sessions and watches again. The call needs
+	// the verbs append and append-as on all of presence/.
 	Attach(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AttachRequest, AttachResponse], error)
 }
 
@@ -112,18 +120,26 @@ type SessionService_AttachClient = grpc.BidiStreamingClient[AttachRequest, Attac
 // All implementations must embed UnimplementedSessionServiceServer
 // for forward compatibility.
 //
-// SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-// other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
+// SessionService reaches the devices that are connected to gateways now. A session is one connection of a device to a
+// gateway. The leader relays between the gateways, and keeps all of this state only in memory. Any node accepts these
+// calls, and forwards them to the leader. See docs/reference/gateway.md.
 type SessionServiceServer interface {
-	// Sends something to those who follow a timeline at a gateway now. It is never stored, and may be lost.
+	// Signal sends a transient note, such as "Ann is typing", to the devices that currently follow a timeline at a
+	// gateway. A signal is never stored, and may be lost. The caller needs the grants that an append to each of the
+	// timelines would need.
 	Signal(context.Context, *SignalRequest) (*SignalResponse, error)
-	// Says with how many devices users are online.
+	// GetPresence returns the number of connected devices of each given user. It leaves out a user unless the caller may
+	// read the timeline presence/USER.
 	GetPresence(context.Context, *GetPresenceRequest) (*GetPresenceResponse, error)
-	// Asks all gateways for sessions. It is meant for operators, and needs the verb audit.
+	// ListSessions asks all gateways for their sessions, and returns one page of them. It is meant for operators, and
+	// needs the verb audit.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)
-	// Has a gateway close the session of a device, which may then connect again. It needs the verb admin.
+	// CloseSession has a gateway close the session of one device. The device may then reconnect. The call needs the verb
+	// admin.
 	CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error)
-	// The stream of a gateway. It ends when the leader changes. The gateway then says everything again on a new one.
+	// Attach opens the stream between a gateway and the leader, and only gateways need it. The stream ends when the
+	// leader changes. The gateway then opens a new one, and reports all its sessions and watches again. The call needs
+	// the verbs append and append-as on all of presence/.
 	Attach(grpc.BidiStreamingServer[AttachRequest, AttachResponse]) error
 	mustEmbedUnimplementedSessionServiceServer()
 }

@@ -23,14 +23,15 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Direction says which way a read extends from its start.
 type Direction int32
 
 const (
-	// Forward from from_seq_id and from_time, backward from before_seq_id and newest.
+	// DIRECTION_UNSPECIFIED reads backward with before_seq_id or newest, and forward otherwise.
 	Direction_DIRECTION_UNSPECIFIED Direction = 0
-	// Towards newer messages.
+	// DIRECTION_FORWARD reads towards newer messages.
 	Direction_DIRECTION_FORWARD Direction = 1
-	// Towards older messages.
+	// DIRECTION_BACKWARD reads towards older messages.
 	Direction_DIRECTION_BACKWARD Direction = 2
 )
 
@@ -75,71 +76,19 @@ func (Direction) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{0}
 }
 
-// TailPriority says how large a part of a busy stream a subscription gets. None starves:
-// of 21 turns, high gets 16, normal 4 and low 1, as far as there is something to send.
-type TailPriority int32
-
-const (
-	TailPriority_TAIL_PRIORITY_UNSPECIFIED TailPriority = 0
-	// The same as not specified.
-	TailPriority_TAIL_PRIORITY_NORMAL TailPriority = 1
-	TailPriority_TAIL_PRIORITY_HIGH   TailPriority = 2
-	TailPriority_TAIL_PRIORITY_LOW    TailPriority = 3
-)
-
-// Enum value maps for TailPriority.
-var (
-	TailPriority_name = map[int32]string{
-		0: "TAIL_PRIORITY_UNSPECIFIED",
-		1: "TAIL_PRIORITY_NORMAL",
-		2: "TAIL_PRIORITY_HIGH",
-		3: "TAIL_PRIORITY_LOW",
-	}
-	TailPriority_value = map[string]int32{
-		"TAIL_PRIORITY_UNSPECIFIED": 0,
-		"TAIL_PRIORITY_NORMAL":      1,
-		"TAIL_PRIORITY_HIGH":        2,
-		"TAIL_PRIORITY_LOW":         3,
-	}
-)
-
-func (x TailPriority) Enum() *TailPriority {
-	p := new(TailPriority)
-	*p = x
-	return p
-}
-
-func (x TailPriority) String() string {
-	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
-}
-
-func (TailPriority) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpc_tidemarkv1_timeline_proto_enumTypes[1].Descriptor()
-}
-
-func (TailPriority) Type() protoreflect.EnumType {
-	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[1]
-}
-
-func (x TailPriority) Number() protoreflect.EnumNumber {
-	return protoreflect.EnumNumber(x)
-}
-
-// Deprecated: Use TailPriority.Descriptor instead.
-func (TailPriority) EnumDescriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{1}
-}
-
-// SyncPriority says what is served first. Bytes that a higher priority needs are not
-// shared with a lower one: while the higher one has more than fits, the lower one waits.
+// SyncPriority orders the timelines of a Sync. While a higher priority has more data than fits into the response, lower
+// priorities get nothing.
 type SyncPriority int32
 
 const (
+	// SYNC_PRIORITY_UNSPECIFIED means SYNC_PRIORITY_NORMAL.
 	SyncPriority_SYNC_PRIORITY_UNSPECIFIED SyncPriority = 0
-	// The same as not specified.
+	// SYNC_PRIORITY_NORMAL is served after the high priority and before the low priority.
 	SyncPriority_SYNC_PRIORITY_NORMAL SyncPriority = 1
-	SyncPriority_SYNC_PRIORITY_HIGH   SyncPriority = 2
-	SyncPriority_SYNC_PRIORITY_LOW    SyncPriority = 3
+	// SYNC_PRIORITY_HIGH is served first.
+	SyncPriority_SYNC_PRIORITY_HIGH SyncPriority = 2
+	// SYNC_PRIORITY_LOW is served last.
+	SyncPriority_SYNC_PRIORITY_LOW SyncPriority = 3
 )
 
 // Enum value maps for SyncPriority.
@@ -169,11 +118,11 @@ func (x SyncPriority) String() string {
 }
 
 func (SyncPriority) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpc_tidemarkv1_timeline_proto_enumTypes[2].Descriptor()
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[1].Descriptor()
 }
 
 func (SyncPriority) Type() protoreflect.EnumType {
-	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[2]
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[1]
 }
 
 func (x SyncPriority) Number() protoreflect.EnumNumber {
@@ -182,17 +131,77 @@ func (x SyncPriority) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use SyncPriority.Descriptor instead.
 func (SyncPriority) EnumDescriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{1}
+}
+
+// TailPriority sets a subscription's share of a busy stream. Each priority that has something to send gets its share of
+// turns, so none starves.
+type TailPriority int32
+
+const (
+	// TAIL_PRIORITY_UNSPECIFIED means TAIL_PRIORITY_NORMAL.
+	TailPriority_TAIL_PRIORITY_UNSPECIFIED TailPriority = 0
+	// TAIL_PRIORITY_NORMAL gets 4 of every 21 turns.
+	TailPriority_TAIL_PRIORITY_NORMAL TailPriority = 1
+	// TAIL_PRIORITY_HIGH gets 16 of every 21 turns.
+	TailPriority_TAIL_PRIORITY_HIGH TailPriority = 2
+	// TAIL_PRIORITY_LOW gets 1 of every 21 turns.
+	TailPriority_TAIL_PRIORITY_LOW TailPriority = 3
+)
+
+// Enum value maps for TailPriority.
+var (
+	TailPriority_name = map[int32]string{
+		0: "TAIL_PRIORITY_UNSPECIFIED",
+		1: "TAIL_PRIORITY_NORMAL",
+		2: "TAIL_PRIORITY_HIGH",
+		3: "TAIL_PRIORITY_LOW",
+	}
+	TailPriority_value = map[string]int32{
+		"TAIL_PRIORITY_UNSPECIFIED": 0,
+		"TAIL_PRIORITY_NORMAL":      1,
+		"TAIL_PRIORITY_HIGH":        2,
+		"TAIL_PRIORITY_LOW":         3,
+	}
+)
+
+func (x TailPriority) Enum() *TailPriority {
+	p := new(TailPriority)
+	*p = x
+	return p
+}
+
+func (x TailPriority) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (TailPriority) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpc_tidemarkv1_timeline_proto_enumTypes[2].Descriptor()
+}
+
+func (TailPriority) Type() protoreflect.EnumType {
+	return &file_rpc_tidemarkv1_timeline_proto_enumTypes[2]
+}
+
+func (x TailPriority) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use TailPriority.Descriptor instead.
+func (TailPriority) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{2}
 }
 
+// CursorOrder is the order in which ListCursors returns cursors.
 type CursorOrder int32
 
 const (
-	// Of a reader in order of the timelines' creation, of a timeline in byte order of readers.
+	// CURSOR_ORDER_UNSPECIFIED lists a reader's cursors in the order in which their timelines were created, and a
+	// timeline's cursors in byte order of the readers.
 	CursorOrder_CURSOR_ORDER_UNSPECIFIED CursorOrder = 0
-	// With reader: the timeline with the newest message first, as in an app's list of
-	// conversations; for at most 100,000 timelines. One that gets a message while the
-	// list is paged is shown on the next first page, if it was not yet.
+	// CURSOR_ORDER_ACTIVITY lists first the timeline with the newest message, as an app's list of conversations does. It
+	// requires reader, and works for up to 100,000 timelines. A timeline that gets a message during the listing moves to
+	// the first page, so later pages miss it.
 	CursorOrder_CURSOR_ORDER_ACTIVITY CursorOrder = 1
 )
 
@@ -235,15 +244,18 @@ func (CursorOrder) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
 }
 
+// ParticipantRole says what a participant may do in a conversation; see docs/reference/participants.md.
 type ParticipantRole int32
 
 const (
+	// PARTICIPANT_ROLE_UNSPECIFIED means in a response that the user is not a participant. In a Join, it keeps a
+	// participant's role, and makes a new participant a writer.
 	ParticipantRole_PARTICIPANT_ROLE_UNSPECIFIED ParticipantRole = 0
-	// Reads and acknowledges.
+	// PARTICIPANT_ROLE_READER may read, tail and acknowledge. With the setting readers_react, it may also react.
 	ParticipantRole_PARTICIPANT_ROLE_READER ParticipantRole = 1
-	// Also appends, and revises its own messages.
+	// PARTICIPANT_ROLE_WRITER may read, tail, acknowledge and append, and may edit or redact its own messages.
 	ParticipantRole_PARTICIPANT_ROLE_WRITER ParticipantRole = 2
-	// Also redacts the messages of others.
+	// PARTICIPANT_ROLE_MODERATOR may do all that a writer may, and may also redact the messages of others.
 	ParticipantRole_PARTICIPANT_ROLE_MODERATOR ParticipantRole = 3
 )
 
@@ -290,15 +302,18 @@ func (ParticipantRole) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
 }
 
+// UserErasureState says whether a job that erases a user has ended, and how.
 type UserErasureState int32
 
 const (
+	// USER_ERASURE_STATE_UNSPECIFIED is never returned.
 	UserErasureState_USER_ERASURE_STATE_UNSPECIFIED UserErasureState = 0
-	UserErasureState_USER_ERASURE_STATE_RUNNING     UserErasureState = 1
-	// The user is erased.
+	// USER_ERASURE_STATE_RUNNING means that the job has not ended yet.
+	UserErasureState_USER_ERASURE_STATE_RUNNING UserErasureState = 1
+	// USER_ERASURE_STATE_DONE means that the job has ended, and the user is erased.
 	UserErasureState_USER_ERASURE_STATE_DONE UserErasureState = 2
-	// The job has ended, and has erased all but the messages in damaged objects of the archive. Repair those or
-	// give them up, and call EraseUser again.
+	// USER_ERASURE_STATE_INCOMPLETE means that the job has ended, and has erased everything except the messages in
+	// damaged objects of the archive. Repair those objects or give them up, and then call EraseUser again.
 	UserErasureState_USER_ERASURE_STATE_INCOMPLETE UserErasureState = 3
 )
 
@@ -345,29 +360,34 @@ func (UserErasureState) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
 }
 
-// Reach is how far a message has come on its way to a user. No value tells whom the user has blocked.
+// Reach says how far a message has come on its way to a user. No value reveals whom the user has blocked.
 type Reach int32
 
 const (
+	// REACH_UNSPECIFIED is never returned.
 	Reach_REACH_UNSPECIFIED Reach = 0
-	// The user is no participant, and no removal is on record.
+	// REACH_NEVER_TOOK_PART means that the user is not a participant, and no removal is on record.
 	Reach_REACH_NEVER_TOOK_PART Reach = 1
-	Reach_REACH_REMOVED         Reach = 2
-	// The message is before the user's first_seq_id.
+	// REACH_REMOVED means that the user was removed from the conversation.
+	Reach_REACH_REMOVED Reach = 2
+	// REACH_JOINED_LATER means that the message is before the first SeqId that the user may see.
 	Reach_REACH_JOINED_LATER Reach = 3
-	// The message is history that the user may see, and the join has marked it as read.
+	// REACH_MARKED_AT_JOIN means that the user may see the message as history, and that the join marked it as read.
 	Reach_REACH_MARKED_AT_JOIN Reach = 4
-	// The message is before the user's floor.
+	// REACH_CLEARED means that the message is before the user's floor, the mark that hides cleared history.
 	Reach_REACH_CLEARED Reach = 5
-	// No cursor of the user in the timeline has reached the message, and the caller may not read the user's inbox.
+	// REACH_NOT_FETCHED means that no cursor of the user in the timeline has reached the message, and that the caller may
+	// not read the user's inbox to learn more.
 	Reach_REACH_NOT_FETCHED Reach = 6
-	// The message was not delivered to the user's inbox, and no device has fetched it from the timeline.
+	// REACH_NOT_IN_INBOX means that the message was not delivered to the user's inbox, and that no device has fetched it
+	// from the timeline.
 	Reach_REACH_NOT_IN_INBOX Reach = 7
-	// The message was delivered to the user's inbox, and no device has fetched it.
+	// REACH_IN_INBOX means that the message was delivered to the user's inbox, but no device has fetched it.
 	Reach_REACH_IN_INBOX Reach = 8
-	// A device of the user has stored the message.
+	// REACH_DELIVERED means that a device of the user has stored the message.
 	Reach_REACH_DELIVERED Reach = 9
-	Reach_REACH_READ      Reach = 10
+	// REACH_READ means that the user has read the message.
+	Reach_REACH_READ Reach = 10
 )
 
 // Enum value maps for Reach.
@@ -427,17 +447,19 @@ func (Reach) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
 }
 
-// TimelineOrder puts the highest value first. Timelines with equal values are in byte order of their ids.
+// TimelineOrder is the order in which ListTimelines returns timelines. Timelines with equal values come in byte order
+// of their ids.
 type TimelineOrder int32
 
 const (
-	// In byte order of the ids.
+	// TIMELINE_ORDER_UNSPECIFIED lists the timelines in byte order of their ids.
 	TimelineOrder_TIMELINE_ORDER_UNSPECIFIED TimelineOrder = 0
-	// By Timeline.count.
+	// TIMELINE_ORDER_MESSAGES lists the timelines by Timeline.count, the highest first.
 	TimelineOrder_TIMELINE_ORDER_MESSAGES TimelineOrder = 1
-	// By Timeline.bytes.
+	// TIMELINE_ORDER_BYTES lists the timelines by Timeline.bytes, the largest first.
 	TimelineOrder_TIMELINE_ORDER_BYTES TimelineOrder = 2
-	// By Timeline.active_at. Timelines without it come last.
+	// TIMELINE_ORDER_ACTIVITY lists the timelines by Timeline.active_at, the latest first. Timelines without that time
+	// come last.
 	TimelineOrder_TIMELINE_ORDER_ACTIVITY TimelineOrder = 3
 )
 
@@ -484,17 +506,22 @@ func (TimelineOrder) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
 }
 
-// NotificationLevel says which messages of a dialog notify its user.
+// NotificationLevel says which messages of a conversation notify a user. Every level but NOTIFICATION_LEVEL_EVERYTHING
+// mutes the conversation.
 type NotificationLevel int32
 
 const (
+	// NOTIFICATION_LEVEL_UNSPECIFIED means in a response that the conversation is not muted. In an update, it sets no
+	// level.
 	NotificationLevel_NOTIFICATION_LEVEL_UNSPECIFIED NotificationLevel = 0
-	NotificationLevel_NOTIFICATION_LEVEL_EVERYTHING  NotificationLevel = 1
-	// @USER and @all. A plain mute has this level.
+	// NOTIFICATION_LEVEL_EVERYTHING notifies of each message and of reactions, and ends a mute.
+	NotificationLevel_NOTIFICATION_LEVEL_EVERYTHING NotificationLevel = 1
+	// NOTIFICATION_LEVEL_MENTIONS notifies only of messages with the tag @USER or @all. A plain mute has this level.
 	NotificationLevel_NOTIFICATION_LEVEL_MENTIONS NotificationLevel = 2
-	// Only @USER.
+	// NOTIFICATION_LEVEL_NAMED_MENTIONS notifies only of messages with the tag @USER.
 	NotificationLevel_NOTIFICATION_LEVEL_NAMED_MENTIONS NotificationLevel = 3
-	NotificationLevel_NOTIFICATION_LEVEL_NOTHING        NotificationLevel = 4
+	// NOTIFICATION_LEVEL_NOTHING notifies of no message.
+	NotificationLevel_NOTIFICATION_LEVEL_NOTHING NotificationLevel = 4
 )
 
 // Enum value maps for NotificationLevel.
@@ -542,16 +569,20 @@ func (NotificationLevel) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
 }
 
-// Attention says whether a message calls for a notification, whatever the dialog's level.
+// Attention says whether a message should notify a user, before the dialog's notification level is applied.
 type Attention int32
 
 const (
+	// ATTENTION_UNSPECIFIED is never returned.
 	Attention_ATTENTION_UNSPECIFIED Attention = 0
-	// None of the user's marks covers it.
+	// ATTENTION_DUE means that none of the user's read marks covers the message. It is also the answer if the timeline
+	// does not exist, or the caller may not see the user's cursors in it.
 	Attention_ATTENTION_DUE Attention = 1
-	// A read mark covers it: that of the dialog, or that of its collapsed thread.
+	// ATTENTION_READ means that the user has read the message: the read mark of the dialog, or of the message's collapsed
+	// thread, covers it.
 	Attention_ATTENTION_READ Attention = 2
-	// It is not for the user's attention, such as a reply in a thread that the user does not follow.
+	// ATTENTION_NONE means that the message does not concern the user, such as a reply in a thread that the user does not
+	// follow, or a message from a blocked sender.
 	Attention_ATTENTION_NONE Attention = 3
 )
 
@@ -598,46 +629,67 @@ func (Attention) EnumDescriptor() ([]byte, []int) {
 	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
 }
 
-// Message is one message of a timeline.
+// Message is one entry of a timeline. An entry is an appended message, a revision entry that announces an edit or a
+// redaction (revises is set), or an inbox entry that refers to a message of another timeline (source is set).
 type Message struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Timeline   string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	SeqId      uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	MessageId  string                 `protobuf:"bytes,3,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	Sender     string                 `protobuf:"bytes,4,opt,name=sender,proto3" json:"sender,omitempty"`
-	Type       string                 `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`
-	Payload    []byte                 `protobuf:"bytes,6,opt,name=payload,proto3" json:"payload,omitempty"`
-	Attributes map[string]string      `protobuf:"bytes,7,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// As the sender said; absent if it did not.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline that holds this entry. For an inbox entry, it is the id of the inbox.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_id is the number of the entry in its timeline. SeqIds start at 1 and have no gaps.
+	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// message_id is the id that the sender gave the message. A revision entry has the id of the revision, and an inbox
+	// entry has the id of the source message.
+	MessageId string `protobuf:"bytes,3,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
+	// sender is the user, or USER#DEVICE, who sent the message. In a revision entry, it names the author of the revision.
+	// It is empty if the request named no sender.
+	Sender string `protobuf:"bytes,4,opt,name=sender,proto3" json:"sender,omitempty"`
+	// type is the application's name for the kind of payload, as of the newest edit. It is empty if the sender gave none,
+	// or if the content is redacted, withheld or gone.
+	Type string `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`
+	// payload is the body of the message, as of the newest edit. It is empty if the sender gave none, if the content is
+	// redacted, withheld or gone, or if the request has without_content.
+	Payload []byte `protobuf:"bytes,6,opt,name=payload,proto3" json:"payload,omitempty"`
+	// attributes holds the message's key-value pairs, as of the newest edit. It is empty if the message has none, if the
+	// content is redacted, withheld or gone, or if the request has without_content.
+	Attributes map[string]string `protobuf:"bytes,7,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// client_time is the time that the sender gave the message. It is absent if the sender gave none, and in a revision
+	// entry.
 	ClientTime *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=client_time,json=clientTime,proto3" json:"client_time,omitempty"`
-	// The cluster clock when the leader proposed it. It never runs backwards within a timeline.
+	// server_time is the time on the cluster's clock when the leader proposed the entry. It never decreases within a
+	// timeline.
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
-	// Closes the digest chain up to this message; see docs/reference/format.md.
+	// digest is a 16-byte hash of the timeline up to and including this entry. Equal digests mean equal timelines up to
+	// there; see docs/reference/format.md. It is all zeros if the request has without_content.
 	Digest []byte `protobuf:"bytes,10,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Of an entry of an inbox: the message that it refers to, which message_id, sender, type,
-	// payload, attributes and client_time are those of.
+	// source names the message that an inbox entry refers to. The entry shows that message's message_id, sender, type,
+	// payload, attributes and client_time. The field is absent in all other entries.
 	Source *Source `protobuf:"bytes,11,opt,name=source,proto3" json:"source,omitempty"`
-	// Of a message that was edited or redacted: type, payload and attributes are those of the
-	// newest revision then, or empty. Of an entry of an inbox it is the source's.
+	// revision describes the newest edit or the redaction of the message. It is absent if the message was never revised.
+	// An inbox entry has the value of its source message.
 	Revision *Revision `protobuf:"bytes,12,opt,name=revision,proto3" json:"revision,omitempty"`
-	// Of a revision entry: which message was revised. message_id and sender are those of the
-	// revision; type, payload and attributes are those of the revised message, as long as this
-	// is its newest revision. Of an entry of an inbox it is the source's.
+	// revises marks a revision entry, and names the message that was edited or redacted. The entry carries that message's
+	// type, payload and attributes until a newer revision replaces them. The field is absent in all other entries. An
+	// inbox entry has the value of its source.
 	Revises *Revises `protobuf:"bytes,13,opt,name=revises,proto3" json:"revises,omitempty"`
-	// It was appended with the attribute "tidemark.silent": it is unread to nobody, and no preview.
-	// This stays after a redaction. Of an entry of an inbox it is the source's.
+	// silent is true if the message was appended with the attribute "tidemark.silent". A silent message is never unread
+	// and never a preview. The flag survives a redaction. An inbox entry has the value of its source message.
 	Silent bool `protobuf:"varint,14,opt,name=silent,proto3" json:"silent,omitempty"`
-	// The content has expired, and its removal is late: type, payload and attributes are empty. Only a call with the
-	// header "tidemark-accept: withheld" gets such a message. Any other call fails with WITHHELD.
+	// withheld is set if the message has expired but the cluster is late in removing it. The type, payload and attributes
+	// are then empty. Only a call with the header "tidemark-accept: withheld" receives such a message. Other calls fail
+	// with WITHHELD or wait; see docs/reference/tags.md.
 	Withheld *Withheld `protobuf:"bytes,15,opt,name=withheld,proto3" json:"withheld,omitempty"`
-	// The terms of the message, which the digest does not cover: its expiry and its thread. Redactions keep both. A
-	// revision entry has those that its message had after that revision, and an entry of an inbox those of its source.
-	// When the message disappears; absent if it lasts.
+	// expires_at is the time at which the message disappears. It is absent if the message has no timer. The digest does
+	// not cover this field, and a redaction keeps it. A revision entry or an inbox entry has the value of the message
+	// that it refers to.
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	// The root of the thread that the message replies to, or 0. An edit that names another thread moves the message,
-	// unless the conversation has collapsed threads.
+	// thread_seq_id is the SeqId of the root of the thread that the message replies to, or 0 if the message is not a
+	// reply. An edit that names another thread moves the message, unless the conversation has collapsed threads. The
+	// digest does not cover this field, and a redaction keeps it. A revision entry has the value after that revision, and
+	// an inbox entry has the value of its source message.
 	ThreadSeqId uint64 `protobuf:"varint,17,opt,name=thread_seq_id,json=threadSeqId,proto3" json:"thread_seq_id,omitempty"`
-	// A hint that the entries just before this one are reactions. Of an entry of an inbox it is the source's.
+	// gap describes the entries directly before this message that a reader may not have received and can skip, such as
+	// reactions that were not delivered to every inbox. It is only a hint, and is usually absent. In an inbox entry, it
+	// refers to the source timeline.
 	Gap           *Gap `protobuf:"bytes,18,opt,name=gap,proto3" json:"gap,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -801,40 +853,54 @@ func (x *Message) GetGap() *Gap {
 
 type AppendRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 320 bytes of UTF-8 without control characters.
+	// timeline is the id of the timeline to append to: 1 to 320 bytes of UTF-8 without control characters. It is
+	// required. The append creates the timeline if it does not exist.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// 1 to 255 bytes. A retry has the same one.
+	// message_id is the idempotency key of the message within its timeline: 1 to 255 bytes of UTF-8 without control
+	// characters. It is required, and a retry must repeat it. An append that reuses an id for different content fails
+	// with MESSAGE_ID_CONFLICT.
 	MessageId string `protobuf:"bytes,2,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// At most 255 bytes.
+	// sender names the user, or USER#DEVICE, who sends the message, in at most 255 bytes. A message is never unread for
+	// its sender's user. Without this field, the message has no sender, which needs the verb append-as; see
+	// docs/reference/access.md.
 	Sender string `protobuf:"bytes,3,opt,name=sender,proto3" json:"sender,omitempty"`
-	// At most 255 bytes.
+	// type tells readers how to interpret the payload, in at most 255 bytes. The application chooses the values. It may
+	// be empty.
 	Type string `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
-	// At most 256 KiB.
+	// payload is the body of the message: at most 256 KiB of any bytes. It may be empty.
 	Payload []byte `protobuf:"bytes,5,opt,name=payload,proto3" json:"payload,omitempty"`
-	// At most 4 KiB, all keys and values together.
-	// In a conversation, the cluster adds tidemark.salt if that is missing and has room.
-	Attributes map[string]string      `protobuf:"bytes,6,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// attributes holds optional key-value pairs, with at most 4 KiB of keys and values together. Keys must not be empty.
+	// The key tidemark.tags holds the message's tags; see docs/reference/tags.md. In a conversation, the cluster adds
+	// tidemark.salt if it is missing and fits: random bytes that keep readers from guessing a redacted text from its
+	// hash.
+	Attributes map[string]string `protobuf:"bytes,6,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// client_time is the time of sending by the sender's clock, in the years 1678 to 2261. It does not affect the order
+	// of messages, and a retry must repeat it. Without it, the message has no client time.
 	ClientTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=client_time,json=clientTime,proto3" json:"client_time,omitempty"`
-	// If given, the append fails with SEQUENCE_CONFLICT unless it is the
-	// timeline's last SeqId. 0 asks for a timeline that holds nothing.
+	// expected_last_seq_id makes the append conditional: it fails with SEQUENCE_CONFLICT unless the timeline's last SeqId
+	// has this value. 0 matches a timeline that does not exist or has never had an entry. Without it, the append is
+	// unconditional.
 	ExpectedLastSeqId *uint64 `protobuf:"varint,8,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
-	// Which inboxes get a reference to the message, atomically with it. A retry delivers
-	// nothing more, whatever it says and whatever became of the recipient set: the first
-	// append has delivered.
-	// Without this field the message goes to the recipient set. A conversation follows its always_fan_out, with or
-	// without this field. A stored set that has not changed since the upgrade (see docs/operate/upgrade.md) gets only the
-	// appends that ask for it.
+	// fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
+	// goes to the timeline's recipient set. With always_fan_out, or if the call has only a participant's permissions, a
+	// conversation's set gets the message whatever this field says. Otherwise a conversation's set gets the message only
+	// if this field asks for it, and so does a set that has not changed since an upgrade; see docs/operate/upgrade.md. A
+	// retry never delivers again, even if this field or the set has changed.
 	FanOut *FanOut `protobuf:"bytes,9,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
-	// Moves the read mark of the sender's cursor in this timeline to the message. The
-	// sender must be a valid reader then.
+	// advance_sender_cursor also moves the sender's read mark in this timeline to the new message. The sender must then
+	// be a valid reader name, and not empty. Without it, no cursor moves.
 	AdvanceSenderCursor bool `protobuf:"varint,10,opt,name=advance_sender_cursor,json=advanceSenderCursor,proto3" json:"advance_sender_cursor,omitempty"`
-	// The message disappears so long after its server time, or lasts if this is 0. If absent, the timeline's attribute
-	// "tidemark.timer" decides. A retry keeps the expiry of the first append.
+	// timer_seconds makes the message disappear this many seconds after its server time, up to 100 years. With 0, the
+	// message has no timer. Without this field, the timeline's attribute "tidemark.timer" decides. A retry keeps the
+	// expiry of the first append. A reaction never has a timer.
 	TimerSeconds *uint32 `protobuf:"varint,11,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
-	// In place of timer_seconds, for a message that is sent again after a restore. If that time has passed, the append fails
-	// with REDACTED.
+	// expires_at gives an absolute expiry time, for a message that is sent again after a restore. If the time has passed,
+	// the append fails with REDACTED. It cannot be combined with timer_seconds. Without it, timer_seconds or the
+	// timeline's timer decides.
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	// With advance_sender_cursor and collapsed threads: only the message's thread is marked as read, or only the main line.
+	// advance_own_line narrows advance_sender_cursor, which it requires, in a conversation with collapsed threads. A
+	// reply then marks only its own thread as read, and any other message marks only the messages outside threads.
+	// Without it, the append marks all messages and replies as read.
 	AdvanceOwnLine bool `protobuf:"varint,13,opt,name=advance_own_line,json=advanceOwnLine,proto3" json:"advance_own_line,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -961,78 +1027,28 @@ func (x *AppendRequest) GetAdvanceOwnLine() bool {
 	return false
 }
 
-// FanOut names inboxes: timelines that get an entry of their own, with their own SeqId,
-// which refers to the message; they are created if they do not exist. One that is named
-// twice gets one.
-type FanOut struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The recipient set of the message's timeline.
-	Recipients bool `protobuf:"varint,1,opt,name=recipients,proto3" json:"recipients,omitempty"`
-	// Up to 1,000, each once, and not the timeline itself. For more there is the recipient set.
-	Inboxes       []string `protobuf:"bytes,2,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *FanOut) Reset() {
-	*x = FanOut{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *FanOut) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*FanOut) ProtoMessage() {}
-
-func (x *FanOut) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use FanOut.ProtoReflect.Descriptor instead.
-func (*FanOut) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{2}
-}
-
-func (x *FanOut) GetRecipients() bool {
-	if x != nil {
-		return x.Recipients
-	}
-	return false
-}
-
-func (x *FanOut) GetInboxes() []string {
-	if x != nil {
-		return x.Inboxes
-	}
-	return nil
-}
-
 type AppendResponse struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	SeqId      uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// seq_id is the SeqId of the message in its timeline.
+	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// server_time is the time that the cluster assigned to the message. It is absent for a duplicate of a message that
+	// has been trimmed.
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
-	Digest     []byte                 `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The message was there before: the other fields are those of the first time. If the message has been trimmed since,
-	// only seq_id is known.
+	// digest is the 16-byte hash of the timeline up to and including the message. It is all zeros for a duplicate of a
+	// message that has been trimmed.
+	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
+	// duplicate is true if the request was a retry and changed nothing. The response then has the seq_id, server_time and
+	// digest of the first append, or only its seq_id if the message has been trimmed.
 	Duplicate bool `protobuf:"varint,4,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
-	// Opaque. A session read with it sees this append.
+	// position is an opaque log position. A session read at this position sees this append.
 	Position []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
-	// How many inboxes got a reference, and the version of the recipient set that was used.
-	// 0 for a duplicate.
-	Inboxes           uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// inboxes is the number of inboxes that got an entry for the message. It is 0 for a duplicate.
+	Inboxes uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// recipients_version is the version of the recipient set that the message was delivered to. It is 0 for a duplicate,
+	// and if no recipient set was used.
 	RecipientsVersion uint64 `protobuf:"varint,7,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
-	// The version of the conversation, if the timeline has participants. Only the answer to a single append has it.
+	// participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+	// has no participants, and in the results of an atomic batch and of SetParticipants.
 	ParticipantsVersion *uint64 `protobuf:"varint,8,opt,name=participants_version,json=participantsVersion,proto3,oneof" json:"participants_version,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
@@ -1040,7 +1056,7 @@ type AppendResponse struct {
 
 func (x *AppendResponse) Reset() {
 	*x = AppendResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1052,7 +1068,7 @@ func (x *AppendResponse) String() string {
 func (*AppendResponse) ProtoMessage() {}
 
 func (x *AppendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1065,7 +1081,7 @@ func (x *AppendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendResponse.ProtoReflect.Descriptor instead.
 func (*AppendResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *AppendResponse) GetSeqId() uint64 {
@@ -1125,9 +1141,11 @@ func (x *AppendResponse) GetParticipantsVersion() uint64 {
 }
 
 type ReadRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Where the page starts. None of them is the same as from_seq_id = 1, or as newest in a backward read.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to read. It is required. The call fails with TIMELINE_NOT_FOUND if the timeline
+	// does not exist.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// If none is set, a forward read starts at the first entry, and a backward read starts at the newest entry.
 	//
 	// Types that are valid to be assigned to Start:
 	//
@@ -1138,8 +1156,8 @@ type ReadRequest struct {
 	//	*ReadRequest_FromMessageId
 	//	*ReadRequest_AroundMessageId
 	Start isReadRequest_Start `protobuf_oneof:"start"`
-	// Where the read ends, in its direction. Without an end it goes to the end of the timeline. Give the same end with
-	// each page.
+	// If none is set, the read continues to the end of the timeline in its direction. Repeat the same end in the request
+	// for each page.
 	//
 	// Types that are valid to be assigned to End:
 	//
@@ -1147,59 +1165,79 @@ type ReadRequest struct {
 	//	*ReadRequest_ToTime
 	//	*ReadRequest_ToMessageId
 	End isReadRequest_End `protobuf_oneof:"end"`
-	// A forward read selects the messages whose client_time is at or after this time, and a backward read those at or
-	// before it. Messages without a client time are left out. Pages stay in the order of SeqIds, so give this field with
-	// each page.
+	// from_client_time filters by client_time: a forward read returns the messages at or after this time, and a backward
+	// read those at or before it. Messages without a client time are left out. Pages stay in SeqId order, so repeat this
+	// field for each page. Without it, this side of the range is open.
 	FromClientTime *timestamppb.Timestamp `protobuf:"bytes,26,opt,name=from_client_time,json=fromClientTime,proto3" json:"from_client_time,omitempty"`
-	// A forward read selects the messages whose client_time is at or before this time, and a backward read those at or
-	// after it. Messages without a client time are left out. Give this field with each page.
+	// to_client_time filters by client_time: a forward read returns the messages at or before this time, and a backward
+	// read those at or after it. Messages without a client time are left out. Repeat this field for each page. Without
+	// it, this side of the range is open.
 	ToClientTime *timestamppb.Timestamp `protobuf:"bytes,27,opt,name=to_client_time,json=toClientTime,proto3" json:"to_client_time,omitempty"`
-	// The read leaves out the message that its start names by id, and the messages exactly at from_time or
-	// from_client_time. A start by SeqId is not affected, so later pages can repeat this field.
+	// exclude_from makes the start exclusive: it leaves out the message of from_message_id or around_message_id, and the
+	// messages exactly at from_time or from_client_time. It does not affect a start by SeqId, so later pages can repeat
+	// it. Without it, those bounds are inclusive.
 	ExcludeFrom bool `protobuf:"varint,28,opt,name=exclude_from,json=excludeFrom,proto3" json:"exclude_from,omitempty"`
-	// The read leaves out the message of to_message_id, and the messages exactly at to_time or to_client_time. An end by
-	// SeqId is not affected.
+	// exclude_to makes the end exclusive: it leaves out the message of to_message_id, and the messages exactly at to_time
+	// or to_client_time. It does not affect to_seq_id. Without it, those bounds are inclusive.
 	ExcludeTo bool `protobuf:"varint,29,opt,name=exclude_to,json=excludeTo,proto3" json:"exclude_to,omitempty"`
-	// The read leaves out redacted messages, and they do not count against the limit. The entries of their redactions
-	// stay, unless the read has or implies messages_only.
+	// without_redacted leaves out redacted messages, which then do not count against limit. The revision entries of the
+	// redactions stay, unless the read has or implies messages_only. Without it, a redacted message is returned with
+	// empty content.
 	WithoutRedacted bool `protobuf:"varint,30,opt,name=without_redacted,json=withoutRedacted,proto3" json:"without_redacted,omitempty"`
-	// At most 1,000; 0 is 100.
+	// limit is the largest number of entries in the page. The default is 100, and the maximum is 1,000.
 	Limit uint32 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
-	// Only the messages that a screen draws, without the entries of edits, reactions, recalls and expiries. An edited
-	// message has its newest content, and a recalled one stays without content. An expired one stays only as the root of
-	// a thread. The page may end early: see next_seq_id. Not with without_content.
-	// A backward read implies it, unless it has tags, with_previous_digests or without_content.
+	// messages_only returns only the messages that a chat screen shows, and leaves out reactions and revision entries. An
+	// edited message has its newest content, a redacted message stays without content, and an expired message stays only
+	// as the root of a thread with replies. It cannot be combined with without_content. Without it, a forward read
+	// returns all kinds of entries. A backward read implies it, unless the read has tags, with_previous_digests or
+	// without_content.
 	MessagesOnly bool `protobuf:"varint,19,opt,name=messages_only,json=messagesOnly,proto3" json:"messages_only,omitempty"`
-	// Only the entries of this user, or of one device if it has the form user#device. Empty selects all. The page may end
-	// early: see next_seq_id.
+	// sender returns only the entries that this user sent, or that one device sent if it has the form USER#DEVICE. That
+	// includes the user's edits and reactions, unless the read has or implies messages_only. Without it, the page has the
+	// entries of all senders.
 	Sender string `protobuf:"bytes,22,opt,name=sender,proto3" json:"sender,omitempty"`
-	// Of the whole answer, as it is encoded. At most 4 MiB, which is what gRPC clients receive
-	// by default; 0 is 2 MiB. One message is returned even if it is larger.
-	MaxBytes    uint32       `protobuf:"varint,7,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	Direction   Direction    `protobuf:"varint,8,opt,name=direction,proto3,enum=tidemark.v1.Direction" json:"direction,omitempty"`
+	// max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first message
+	// that exceeds the limit is still returned.
+	MaxBytes uint32 `protobuf:"varint,7,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	// direction says whether the page extends from its start towards newer or older entries. Without it, the read goes
+	// backward with before_seq_id or newest, and forward otherwise.
+	Direction Direction `protobuf:"varint,8,opt,name=direction,proto3,enum=tidemark.v1.Direction" json:"direction,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,9,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// The user, or USER#DEVICE, who reads. In a conversation, the call gets what that user's own token would get. Nothing
-	// before the floor of the reader's cursor is returned. A call with ack needs a reader.
+	// reader names the user, or USER#DEVICE, for whom the caller reads. In a conversation, the call returns only what
+	// that user's own token would get. The page has nothing before the reader's floor, the mark that hides earlier
+	// entries from that reader. It is required with ack. Without it, the call uses the caller's own permissions, and no
+	// floor applies.
 	Reader string `protobuf:"bytes,10,opt,name=reader,proto3" json:"reader,omitempty"`
-	// Acknowledges the page before this one, before anything is read. If that fails the
-	// read fails; if the read fails later, the acknowledgement stands.
+	// ack moves the reader's cursor before the page is read, usually to acknowledge the previous page. If the
+	// acknowledgement fails, the call fails. If the read fails afterwards, the acknowledgement stands. Without it, no
+	// cursor moves.
 	Ack *ReadAck `protobuf:"bytes,11,opt,name=ack,proto3" json:"ack,omitempty"`
-	// Leaves out the payloads and attributes of messages, and sets all digests and content hashes to
-	// zeros. The verb inspect then allows the call too, unless it names a reader.
+	// without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
+	// zeros. The verb inspect then suffices, unless the request names a reader. It cannot be combined with messages_only,
+	// tags, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
+	// messages come with their content.
 	WithoutContent bool `protobuf:"varint,12,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// Only the messages that have one of these tags, of which there may be 16; see docs/reference/tags.md. This field
-	// and the next four do not go with without_content.
+	// tags returns only the messages that have at least one of these tags; see docs/reference/tags.md. It takes up to 16
+	// tags, and cannot be combined with without_reactions, without_replies or without_content. Without it, the read does
+	// not filter by tag.
 	Tags []string `protobuf:"bytes,13,rep,name=tags,proto3" json:"tags,omitempty"`
-	// Leaves out the messages that give a reaction or take one back. Not with tags.
+	// without_reactions leaves out the messages that add or remove a reaction. It cannot be combined with tags or
+	// without_content. Without it, the page includes reactions, unless the read has or implies messages_only.
 	WithoutReactions bool `protobuf:"varint,14,opt,name=without_reactions,json=withoutReactions,proto3" json:"without_reactions,omitempty"`
-	// Leaves out the messages that are in a thread. Not with tags.
+	// without_replies leaves out the messages that reply in a thread. It cannot be combined with tags or without_content.
+	// Without it, the page includes replies.
 	WithoutReplies bool `protobuf:"varint,15,opt,name=without_replies,json=withoutReplies,proto3" json:"without_replies,omitempty"`
-	// Asks for summaries, for the reader's user or else for the caller.
+	// with_summaries fills summaries in the response with each message's counts of reactions and replies, as seen by the
+	// reader's user, or by the caller if there is no reader. It cannot be combined with without_content. Without it,
+	// summaries is empty.
 	WithSummaries bool `protobuf:"varint,16,opt,name=with_summaries,json=withSummaries,proto3" json:"with_summaries,omitempty"`
-	// Asks for previous_digests, by which each message of a page with gaps can be checked.
+	// with_previous_digests fills previous_digests in the response, so that a client can verify each message of a
+	// filtered page. It cannot be combined with without_content. Without it, previous_digests is empty.
 	WithPreviousDigests bool `protobuf:"varint,17,opt,name=with_previous_digests,json=withPreviousDigests,proto3" json:"with_previous_digests,omitempty"`
-	// Leaves out the messages whose timers have run out, and the entries of their expiry. The root of a thread that still
-	// has replies stays. It goes with the other options for tags.
+	// without_expired leaves out the messages whose timers have run out, and the revision entries of their expiry. The
+	// root of a thread that still has replies stays. It cannot be combined with without_content. Without it, an expired
+	// message is returned with empty content, unless the read has or implies messages_only.
 	WithoutExpired bool `protobuf:"varint,18,opt,name=without_expired,json=withoutExpired,proto3" json:"without_expired,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -1207,7 +1245,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1219,7 +1257,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1232,7 +1270,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ReadRequest) GetTimeline() string {
@@ -1482,35 +1520,38 @@ type isReadRequest_Start interface {
 }
 
 type ReadRequest_FromSeqId struct {
-	// With this message. 1 is the first.
+	// from_seq_id starts the page at this SeqId, inclusive. The first message has SeqId 1, and 0 is refused. If the
+	// timeline does not hold the SeqId, the page starts at the nearest entry in the direction of the read.
 	FromSeqId uint64 `protobuf:"varint,2,opt,name=from_seq_id,json=fromSeqId,proto3,oneof"`
 }
 
 type ReadRequest_BeforeSeqId struct {
-	// Just before this message; always backward.
+	// before_seq_id starts the page just before this SeqId, and reads backward. It must be at least 1.
 	BeforeSeqId uint64 `protobuf:"varint,3,opt,name=before_seq_id,json=beforeSeqId,proto3,oneof"`
 }
 
 type ReadRequest_Newest struct {
-	// With the last message; always backward.
+	// newest starts the page at the newest entry, and reads backward. If set, it must be true.
 	Newest bool `protobuf:"varint,4,opt,name=newest,proto3,oneof"`
 }
 
 type ReadRequest_FromTime struct {
-	// Forward with the first message not before, or backward with the last message not after this server time.
+	// from_time starts the page at this server time, inclusive. A forward read starts at the first entry at or after
+	// the time, and a backward read at the last entry at or before it.
 	FromTime *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=from_time,json=fromTime,proto3,oneof"`
 }
 
 type ReadRequest_FromMessageId struct {
-	// The page starts with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
-	// such message, or the reader does not see it.
+	// from_message_id starts the page at the message with this id, inclusive. The call fails with MESSAGE_NOT_FOUND if
+	// the timeline has no such message, or the reader may not see it.
 	FromMessageId string `protobuf:"bytes,23,opt,name=from_message_id,json=fromMessageId,proto3,oneof"`
 }
 
 type ReadRequest_AroundMessageId struct {
-	// The page has the message with this id in its middle. If one side has too few messages, the other side fills the
-	// limit. The read goes forward, has no end, and implies messages_only as a backward read does. The answer has
-	// older_seq_id for the page before, and next_seq_id for the page after.
+	// around_message_id centers the page on the message with this id. If one side has too few messages, the other side
+	// fills the page. The read must go forward and have no end, and it implies messages_only as a backward read does.
+	// Continue with older_seq_id for older messages, and with next_seq_id for newer ones. An unknown id fails with
+	// MESSAGE_NOT_FOUND.
 	AroundMessageId string `protobuf:"bytes,24,opt,name=around_message_id,json=aroundMessageId,proto3,oneof"`
 }
 
@@ -1531,18 +1572,19 @@ type isReadRequest_End interface {
 }
 
 type ReadRequest_ToSeqId struct {
-	// With this entry.
+	// to_seq_id ends the read at this SeqId, inclusive. It must be at least 1.
 	ToSeqId uint64 `protobuf:"varint,20,opt,name=to_seq_id,json=toSeqId,proto3,oneof"`
 }
 
 type ReadRequest_ToTime struct {
-	// Forward with the last message not after, or backward with the first message not before this server time.
+	// to_time ends the read at this server time, inclusive. A forward read ends at the last entry at or before the
+	// time, and a backward read at the first entry at or after it.
 	ToTime *timestamppb.Timestamp `protobuf:"bytes,21,opt,name=to_time,json=toTime,proto3,oneof"`
 }
 
 type ReadRequest_ToMessageId struct {
-	// The read ends with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
-	// such message, or the reader does not see it.
+	// to_message_id ends the read at the message with this id, inclusive. The call fails with MESSAGE_NOT_FOUND if the
+	// timeline has no such message, or the reader may not see it.
 	ToMessageId string `protobuf:"bytes,25,opt,name=to_message_id,json=toMessageId,proto3,oneof"`
 }
 
@@ -1552,191 +1594,48 @@ func (*ReadRequest_ToTime) isReadRequest_End() {}
 
 func (*ReadRequest_ToMessageId) isReadRequest_End() {}
 
-// Consistency says what a read may show. The default is linearizable.
-type Consistency struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Types that are valid to be assigned to Level:
-	//
-	//	*Consistency_Linearizable_
-	//	*Consistency_Session_
-	//	*Consistency_Local_
-	Level         isConsistency_Level `protobuf_oneof:"level"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Consistency) Reset() {
-	*x = Consistency{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Consistency) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Consistency) ProtoMessage() {}
-
-func (x *Consistency) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Consistency.ProtoReflect.Descriptor instead.
-func (*Consistency) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
-}
-
-func (x *Consistency) GetLevel() isConsistency_Level {
-	if x != nil {
-		return x.Level
-	}
-	return nil
-}
-
-func (x *Consistency) GetLinearizable() *Consistency_Linearizable {
-	if x != nil {
-		if x, ok := x.Level.(*Consistency_Linearizable_); ok {
-			return x.Linearizable
-		}
-	}
-	return nil
-}
-
-func (x *Consistency) GetSession() *Consistency_Session {
-	if x != nil {
-		if x, ok := x.Level.(*Consistency_Session_); ok {
-			return x.Session
-		}
-	}
-	return nil
-}
-
-func (x *Consistency) GetLocal() *Consistency_Local {
-	if x != nil {
-		if x, ok := x.Level.(*Consistency_Local_); ok {
-			return x.Local
-		}
-	}
-	return nil
-}
-
-type isConsistency_Level interface {
-	isConsistency_Level()
-}
-
-type Consistency_Linearizable_ struct {
-	// Everything acknowledged before the read began, by anyone.
-	Linearizable *Consistency_Linearizable `protobuf:"bytes,1,opt,name=linearizable,proto3,oneof"`
-}
-
-type Consistency_Session_ struct {
-	// Everything up to a position that the client has seen. It fails with HISTORY_CHANGED if
-	// that is of another history.
-	Session *Consistency_Session `protobuf:"bytes,2,opt,name=session,proto3,oneof"`
-}
-
-type Consistency_Local_ struct {
-	// Whatever this node has.
-	Local *Consistency_Local `protobuf:"bytes,3,opt,name=local,proto3,oneof"`
-}
-
-func (*Consistency_Linearizable_) isConsistency_Level() {}
-
-func (*Consistency_Session_) isConsistency_Level() {}
-
-func (*Consistency_Local_) isConsistency_Level() {}
-
-// ReadAck moves the cursor of ReadRequest.reader in ReadRequest.timeline. 0 is not
-// given; one of them must be.
-type ReadAck struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	DeliveredSeqId uint64                 `protobuf:"varint,1,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
-	ReadSeqId      uint64                 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
-}
-
-func (x *ReadAck) Reset() {
-	*x = ReadAck{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ReadAck) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ReadAck) ProtoMessage() {}
-
-func (x *ReadAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ReadAck.ProtoReflect.Descriptor instead.
-func (*ReadAck) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
-}
-
-func (x *ReadAck) GetDeliveredSeqId() uint64 {
-	if x != nil {
-		return x.DeliveredSeqId
-	}
-	return 0
-}
-
-func (x *ReadAck) GetReadSeqId() uint64 {
-	if x != nil {
-		return x.ReadSeqId
-	}
-	return 0
-}
-
 type ReadResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In rising order of SeqId in either direction, and contiguous unless the request leaves some out.
+	// messages holds the page in ascending SeqId order, whatever the direction of the read. The SeqIds are contiguous
+	// unless the request filters entries. A filtered page does a limited amount of work, so it can be short or even empty
+	// while has_more is true.
 	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
-	// Of messages; 0 if there are none.
+	// first_seq_id is the SeqId of the first entry in messages, or 0 if the page is empty.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	LastSeqId  uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// There is more in the direction of the read, before its end.
+	// last_seq_id is the SeqId of the last entry in messages, or 0 if the page is empty.
+	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// has_more is true if the read has not reached its end. Request the next page from next_seq_id, or if that is 0, from
+	// the SeqId that follows this page in the direction of the read.
 	HasMore bool `protobuf:"varint,4,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
-	// The digest before the first of messages.
+	// previous_digest is the timeline's digest just before the first entry in messages. A client verifies the page's
+	// digests starting from it. It is all zeros with without_content, and can be all zeros in an empty filtered page.
 	PreviousDigest []byte `protobuf:"bytes,5,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	// The timeline as the same view shows it.
-	Timeline     *Timeline `protobuf:"bytes,6,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Position     []byte    `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex uint64    `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads.
+	// timeline summarizes the timeline at the moment of the read.
+	Timeline *Timeline `protobuf:"bytes,6,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// staleness_millis bounds the age of the data: the response reflects every write that was acknowledged more than this
+	// many milliseconds ago. It is 0 for a linearizable read.
 	StalenessMillis uint64 `protobuf:"varint,9,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
-	// Of ReadRequest.reader: what is before it was left out. 0 if there is none.
+	// floor_seq_id is the reader's floor: entries before this SeqId are hidden from the reader, and were left out. It is
+	// 0 if the request has no reader, or the reader has no floor.
 	FloorSeqId uint64 `protobuf:"varint,10,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	// For those of messages that have reactions or replies, in the same order. They count up to timeline.last_seq_id.
+	// summaries counts the reactions and replies of the page's messages, up to timeline.last_seq_id and in the order of
+	// messages. A message has no item if it has no reactions, no replies and no thread that the user follows. The list is
+	// empty without with_summaries.
 	Summaries []*MessageSummary `protobuf:"bytes,11,rep,name=summaries,proto3" json:"summaries,omitempty"`
-	// With has_more, if the request selects messages: the from_seq_id of the next page, which must name the same
-	// direction. Such a page does bounded work, so it may be short or even empty although there is more.
+	// next_seq_id is the from_seq_id of the next page, whose request must name the same direction. It is set if has_more
+	// is true and the read filters entries, as messages_only does, or has around_message_id, with_summaries or
+	// with_previous_digests. Otherwise it is 0, as in a plain forward read.
 	NextSeqId uint64 `protobuf:"varint,12,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
-	// For each of messages, the digest of the timeline's entry before it.
+	// previous_digests holds, for each entry in messages, the timeline's digest just before that entry. It is empty
+	// without with_previous_digests.
 	PreviousDigests [][]byte `protobuf:"bytes,13,rep,name=previous_digests,json=previousDigests,proto3" json:"previous_digests,omitempty"`
-	// A read with around_message_id sets this to the from_seq_id of the backward read that returns the page before. It is
-	// 0 if there is nothing older, and in all other reads.
+	// older_seq_id is the from_seq_id of the backward read that returns the preceding page, after a read with
+	// around_message_id. It is 0 if there is nothing older, and in all other reads.
 	OlderSeqId    uint64 `protobuf:"varint,14,opt,name=older_seq_id,json=olderSeqId,proto3" json:"older_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1744,7 +1643,7 @@ type ReadResponse struct {
 
 func (x *ReadResponse) Reset() {
 	*x = ReadResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1756,7 +1655,7 @@ func (x *ReadResponse) String() string {
 func (*ReadResponse) ProtoMessage() {}
 
 func (x *ReadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1769,7 +1668,7 @@ func (x *ReadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResponse.ProtoReflect.Descriptor instead.
 func (*ReadResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ReadResponse) GetMessages() []*Message {
@@ -1870,16 +1769,261 @@ func (x *ReadResponse) GetOlderSeqId() uint64 {
 	return 0
 }
 
-// TailRequest changes the subscriptions of the stream, while it goes on.
+type SyncRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// reader names the user, or USER#DEVICE, for whom the caller syncs. In a conversation, the call returns only what
+	// that user's own token would get. It is required with acks, with from_cursor, and if have is empty. Without it, the
+	// call uses the caller's own permissions, and returns no cursors.
+	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
+	// have lists the timelines to sync, and how much of each the client has. It takes up to 10,000 distinct timelines,
+	// which need not exist. Without it, the call syncs each timeline in which the reader has a cursor, from the delivered
+	// mark on, in pages of 10,000 timelines.
+	Have []*SyncPosition `protobuf:"bytes,2,rep,name=have,proto3" json:"have,omitempty"`
+	// acks moves the reader's cursors before anything is read, usually to acknowledge the previous Sync. It takes up to
+	// 1,024 items for distinct timelines. If an item fails, none is applied and the call fails, unless partial_success is
+	// set. If the read fails afterwards, the acknowledgements stand. Without it, no cursor moves.
+	Acks []*AckItem `protobuf:"bytes,3,rep,name=acks,proto3" json:"acks,omitempty"`
+	// max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first message
+	// that exceeds the limit is still returned.
+	MaxBytes uint32 `protobuf:"varint,4,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	// limit is the largest number of entries to return for each timeline. The default is 100, and the maximum is 1,000.
+	Limit uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// page_token continues with the reader's next 10,000 timelines: give the next_page_token of the previous response. It
+	// cannot be combined with have. Without it, the call starts with the reader's first timeline.
+	PageToken string `protobuf:"bytes,7,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// partial_success lets the call continue if some items of acks fail, and reports those in failed_acks. Without it,
+	// one failed item fails the call.
+	PartialSuccess bool `protobuf:"varint,8,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *SyncRequest) Reset() {
+	*x = SyncRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncRequest) ProtoMessage() {}
+
+func (x *SyncRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncRequest.ProtoReflect.Descriptor instead.
+func (*SyncRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *SyncRequest) GetReader() string {
+	if x != nil {
+		return x.Reader
+	}
+	return ""
+}
+
+func (x *SyncRequest) GetHave() []*SyncPosition {
+	if x != nil {
+		return x.Have
+	}
+	return nil
+}
+
+func (x *SyncRequest) GetAcks() []*AckItem {
+	if x != nil {
+		return x.Acks
+	}
+	return nil
+}
+
+func (x *SyncRequest) GetMaxBytes() uint32 {
+	if x != nil {
+		return x.MaxBytes
+	}
+	return 0
+}
+
+func (x *SyncRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *SyncRequest) GetConsistency() *Consistency {
+	if x != nil {
+		return x.Consistency
+	}
+	return nil
+}
+
+func (x *SyncRequest) GetPageToken() string {
+	if x != nil {
+		return x.PageToken
+	}
+	return ""
+}
+
+func (x *SyncRequest) GetPartialSuccess() bool {
+	if x != nil {
+		return x.PartialSuccess
+	}
+	return false
+}
+
+type SyncResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timelines has an item for each timeline with something new, higher priorities first. Timelines of one priority
+	// share max_bytes equally, and which of them comes first is random. A timeline that ends before the client's
+	// after_seq_id is listed too, last and without messages. Unless that item has diverged, the timeline was deleted or,
+	// in a session or local read, the node may just be behind.
+	Timelines []*SyncTimeline `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	// has_more is true if max_bytes or limit cut the response short. Sync again, starting after the entries received. If
+	// it is false, each requested timeline that is missing from timelines is up to date.
+	HasMore bool `protobuf:"varint,2,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
+	// next_page_token is the opaque page_token for the reader's next 10,000 timelines. It is empty on the last page, and
+	// if the request lists timelines in have.
+	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// staleness_millis bounds the age of the data: the response reflects every write that was acknowledged more than this
+	// many milliseconds ago. It is 0 for a linearizable read.
+	StalenessMillis uint64 `protobuf:"varint,6,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
+	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+	// client has stored may no longer match the cluster's.
+	History *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
+	// failed_acks lists the items of acks that failed, as many as fit into half of max_bytes. Do not retry an item whose
+	// timeline was deleted. An item also fails if the digests in have show that its timeline has diverged. The list is
+	// empty without partial_success.
+	FailedAcks []*TimelineError `protobuf:"bytes,8,rep,name=failed_acks,json=failedAcks,proto3" json:"failed_acks,omitempty"`
+	// failed_ack_count is the number of items of acks that failed, including those that did not fit into failed_acks.
+	FailedAckCount uint32 `protobuf:"varint,9,opt,name=failed_ack_count,json=failedAckCount,proto3" json:"failed_ack_count,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *SyncResponse) Reset() {
+	*x = SyncResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncResponse) ProtoMessage() {}
+
+func (x *SyncResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
+func (*SyncResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *SyncResponse) GetTimelines() []*SyncTimeline {
+	if x != nil {
+		return x.Timelines
+	}
+	return nil
+}
+
+func (x *SyncResponse) GetHasMore() bool {
+	if x != nil {
+		return x.HasMore
+	}
+	return false
+}
+
+func (x *SyncResponse) GetNextPageToken() string {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return ""
+}
+
+func (x *SyncResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *SyncResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+func (x *SyncResponse) GetStalenessMillis() uint64 {
+	if x != nil {
+		return x.StalenessMillis
+	}
+	return 0
+}
+
+func (x *SyncResponse) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+func (x *SyncResponse) GetFailedAcks() []*TimelineError {
+	if x != nil {
+		return x.FailedAcks
+	}
+	return nil
+}
+
+func (x *SyncResponse) GetFailedAckCount() uint32 {
+	if x != nil {
+		return x.FailedAckCount
+	}
+	return 0
+}
+
+// TailRequest changes the subscriptions of an open stream, or grants credit.
 type TailRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 1,024 in one request, and 100,000 on one stream. One that is refused is
-	// answered by an event with the error; the others are not affected.
+	// subscribe adds subscriptions: at most 1,024 in one request, and 100,000 on one stream. A refused subscription gets
+	// an event with the error, and does not affect the others. Without it, the request adds none.
 	Subscribe []*TailSubscription `protobuf:"bytes,1,rep,name=subscribe,proto3" json:"subscribe,omitempty"`
-	// Tags. Each is answered by an event after which nothing more comes under the tag.
+	// unsubscribe ends the subscriptions with these tags, at most 1,024 in one request. Each tag gets a last event:
+	// unsubscribed, or an error if no subscription has the tag. Without it, the request ends none.
 	Unsubscribe []uint64 `protobuf:"varint,2,rep,packed,name=unsubscribe,proto3" json:"unsubscribe,omitempty"`
-	// How many more messages and notices may be sent. If the first request gives none, the
-	// stream has no bound but the flow control of HTTP/2.
+	// credit allows the node to send this many more messages and notices. If the stream's first request has no credit,
+	// only the flow control of HTTP/2 limits the stream, and later credit is ignored.
 	Credit        uint64 `protobuf:"varint,3,opt,name=credit,proto3" json:"credit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1887,7 +2031,7 @@ type TailRequest struct {
 
 func (x *TailRequest) Reset() {
 	*x = TailRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1899,7 +2043,7 @@ func (x *TailRequest) String() string {
 func (*TailRequest) ProtoMessage() {}
 
 func (x *TailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1912,7 +2056,7 @@ func (x *TailRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailRequest.ProtoReflect.Descriptor instead.
 func (*TailRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *TailRequest) GetSubscribe() []*TailSubscription {
@@ -1936,28 +2080,762 @@ func (x *TailRequest) GetCredit() uint64 {
 	return 0
 }
 
-// TailSubscription asks for what is appended to one timeline, which need not exist yet. It is
-// refused with DIVERGED if the client has what the timeline does not have: if the cluster's ends
-// before after_seq_id, or one of digests is another one.
+// TailResponse carries the next events of some subscriptions. An idle stream gets a response without events every 2
+// seconds, as a heartbeat.
+type TailResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// events holds the next events, in order for each subscription. It is empty in a heartbeat.
+	Events []*TailEvent `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
+	// position is an opaque log position. A session read at this position sees all messages that the stream has sent so
+	// far.
+	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node has applied.
+	AppliedIndex uint64 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// staleness_millis bounds how far the node is behind: it has every write that was acknowledged more than this many
+	// milliseconds ago. A node that is cut off delivers nothing new, so reconnect to another node if the value keeps
+	// growing.
+	StalenessMillis uint64 `protobuf:"varint,4,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
+	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+	// client has stored may no longer match the cluster's.
+	History *History `protobuf:"bytes,5,opt,name=history,proto3" json:"history,omitempty"`
+	// shared holds the messages that TailEvent.entries in this response refer to, each as it appears in its own timeline.
+	// It is empty unless the call has the header "tidemark-accept: shared".
+	Shared        []*Message `protobuf:"bytes,6,rep,name=shared,proto3" json:"shared,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TailResponse) Reset() {
+	*x = TailResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TailResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TailResponse) ProtoMessage() {}
+
+func (x *TailResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TailResponse.ProtoReflect.Descriptor instead.
+func (*TailResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *TailResponse) GetEvents() []*TailEvent {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
+func (x *TailResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *TailResponse) GetAppliedIndex() uint64 {
+	if x != nil {
+		return x.AppliedIndex
+	}
+	return 0
+}
+
+func (x *TailResponse) GetStalenessMillis() uint64 {
+	if x != nil {
+		return x.StalenessMillis
+	}
+	return 0
+}
+
+func (x *TailResponse) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+func (x *TailResponse) GetShared() []*Message {
+	if x != nil {
+		return x.Shared
+	}
+	return nil
+}
+
+type AckRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// reader names the owner of the cursors: a user, or USER#DEVICE, in 1 to 255 bytes of UTF-8 without control
+	// characters. It is required, and must not be a former participant. A participant's devices share one read mark and
+	// one floor, which any of them can raise. Only the delivered mark belongs to the device.
+	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
+	// items lists the marks to set, in 1 to 1,024 distinct timelines. Either all items are applied or none, unless
+	// partial_success is set.
+	Items []*AckItem `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
+	// rewind sets each given mark to exactly the given value, even a lower one, for example to mark messages as unread. A
+	// value of 0 clears the mark. A delivered mark below the read mark lowers the read mark too. For a participant's
+	// device, a rewind changes only the delivered mark. Without it, marks only rise.
+	Rewind bool `protobuf:"varint,3,opt,name=rewind,proto3" json:"rewind,omitempty"`
+	// partial_success applies the valid items even if others fail, for example because their timeline was deleted, and
+	// reports those in failed. Without it, one failed item fails the call.
+	PartialSuccess bool `protobuf:"varint,4,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *AckRequest) Reset() {
+	*x = AckRequest{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AckRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AckRequest) ProtoMessage() {}
+
+func (x *AckRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
+func (*AckRequest) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *AckRequest) GetReader() string {
+	if x != nil {
+		return x.Reader
+	}
+	return ""
+}
+
+func (x *AckRequest) GetItems() []*AckItem {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+func (x *AckRequest) GetRewind() bool {
+	if x != nil {
+		return x.Rewind
+	}
+	return false
+}
+
+func (x *AckRequest) GetPartialSuccess() bool {
+	if x != nil {
+		return x.PartialSuccess
+	}
+	return false
+}
+
+type AckResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// cursors holds the resulting cursors in the order of items, without the items that failed.
+	Cursors []*Cursor `protobuf:"bytes,1,rep,name=cursors,proto3" json:"cursors,omitempty"`
+	// position is an opaque log position. A session read at this position sees the moved cursors. It can be empty if
+	// every item failed.
+	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// failed lists the items that failed, each with its error. It is empty without partial_success.
+	Failed        []*TimelineError `protobuf:"bytes,3,rep,name=failed,proto3" json:"failed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AckResponse) Reset() {
+	*x = AckResponse{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AckResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AckResponse) ProtoMessage() {}
+
+func (x *AckResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
+func (*AckResponse) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *AckResponse) GetCursors() []*Cursor {
+	if x != nil {
+		return x.Cursors
+	}
+	return nil
+}
+
+func (x *AckResponse) GetPosition() []byte {
+	if x != nil {
+		return x.Position
+	}
+	return nil
+}
+
+func (x *AckResponse) GetFailed() []*TimelineError {
+	if x != nil {
+		return x.Failed
+	}
+	return nil
+}
+
+// FanOut names the inboxes that get a message. Each inbox gets an entry with its own SeqId that refers to the message,
+// and is created if it does not exist. An inbox that is both listed and in the recipient set gets one entry.
+type FanOut struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// recipients delivers the message to the timeline's recipient set, which SetRecipients and SetParticipants maintain.
+	// Without it, only the listed inboxes get the message, unless the conversation has always_fan_out or the call has
+	// only a participant's permissions.
+	Recipients bool `protobuf:"varint,1,opt,name=recipients,proto3" json:"recipients,omitempty"`
+	// inboxes lists up to 1,000 distinct inboxes that get the message, and must not include the message's own timeline.
+	// For more, use the recipient set. An inbox whose user has blocked the sender is skipped. The list may be empty, and
+	// must be empty if the call has only a participant's permissions.
+	Inboxes       []string `protobuf:"bytes,2,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FanOut) Reset() {
+	*x = FanOut{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FanOut) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FanOut) ProtoMessage() {}
+
+func (x *FanOut) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FanOut.ProtoReflect.Descriptor instead.
+func (*FanOut) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *FanOut) GetRecipients() bool {
+	if x != nil {
+		return x.Recipients
+	}
+	return false
+}
+
+func (x *FanOut) GetInboxes() []string {
+	if x != nil {
+		return x.Inboxes
+	}
+	return nil
+}
+
+// Consistency says how fresh the data of a read must be; see docs/concepts/guarantees.md.
+type Consistency struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If none is set, the read is linearizable.
+	//
+	// Types that are valid to be assigned to Level:
+	//
+	//	*Consistency_Linearizable_
+	//	*Consistency_Session_
+	//	*Consistency_Local_
+	Level         isConsistency_Level `protobuf_oneof:"level"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Consistency) Reset() {
+	*x = Consistency{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Consistency) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Consistency) ProtoMessage() {}
+
+func (x *Consistency) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Consistency.ProtoReflect.Descriptor instead.
+func (*Consistency) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Consistency) GetLevel() isConsistency_Level {
+	if x != nil {
+		return x.Level
+	}
+	return nil
+}
+
+func (x *Consistency) GetLinearizable() *Consistency_Linearizable {
+	if x != nil {
+		if x, ok := x.Level.(*Consistency_Linearizable_); ok {
+			return x.Linearizable
+		}
+	}
+	return nil
+}
+
+func (x *Consistency) GetSession() *Consistency_Session {
+	if x != nil {
+		if x, ok := x.Level.(*Consistency_Session_); ok {
+			return x.Session
+		}
+	}
+	return nil
+}
+
+func (x *Consistency) GetLocal() *Consistency_Local {
+	if x != nil {
+		if x, ok := x.Level.(*Consistency_Local_); ok {
+			return x.Local
+		}
+	}
+	return nil
+}
+
+type isConsistency_Level interface {
+	isConsistency_Level()
+}
+
+type Consistency_Linearizable_ struct {
+	// linearizable shows every write that was acknowledged to any client before the read began.
+	Linearizable *Consistency_Linearizable `protobuf:"bytes,1,opt,name=linearizable,proto3,oneof"`
+}
+
+type Consistency_Session_ struct {
+	// session shows at least every write up to a position that the client has received, so a client can read its own
+	// writes on any node.
+	Session *Consistency_Session `protobuf:"bytes,2,opt,name=session,proto3,oneof"`
+}
+
+type Consistency_Local_ struct {
+	// local shows whatever the node has applied, which may be out of date.
+	Local *Consistency_Local `protobuf:"bytes,3,opt,name=local,proto3,oneof"`
+}
+
+func (*Consistency_Linearizable_) isConsistency_Level() {}
+
+func (*Consistency_Session_) isConsistency_Level() {}
+
+func (*Consistency_Local_) isConsistency_Level() {}
+
+// ReadAck moves the cursor of ReadRequest.reader in ReadRequest.timeline. At least one of its fields must be set.
+type ReadAck struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must not
+	// exceed the timeline's last SeqId. With 0, only read_seq_id applies.
+	DeliveredSeqId uint64 `protobuf:"varint,1,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
+	// read_seq_id raises the read mark, and the delivered mark with it: the reader has read all entries up to this SeqId.
+	// It must not exceed the timeline's last SeqId. With 0, the read mark stays as it is.
+	ReadSeqId     uint64 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadAck) Reset() {
+	*x = ReadAck{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadAck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadAck) ProtoMessage() {}
+
+func (x *ReadAck) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadAck.ProtoReflect.Descriptor instead.
+func (*ReadAck) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *ReadAck) GetDeliveredSeqId() uint64 {
+	if x != nil {
+		return x.DeliveredSeqId
+	}
+	return 0
+}
+
+func (x *ReadAck) GetReadSeqId() uint64 {
+	if x != nil {
+		return x.ReadSeqId
+	}
+	return 0
+}
+
+// SyncPosition says how much of one timeline a client has.
+type SyncPosition struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to sync. It is required, but the timeline need not exist.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// If none is set, the sync starts with the timeline's first entry.
+	//
+	// Types that are valid to be assigned to Start:
+	//
+	//	*SyncPosition_AfterSeqId
+	//	*SyncPosition_FromCursor
+	Start isSyncPosition_Start `protobuf_oneof:"start"`
+	// priority decides which timelines are served first if not everything fits into the response. Without it, the
+	// priority is normal.
+	Priority SyncPriority `protobuf:"varint,4,opt,name=priority,proto3,enum=tidemark.v1.SyncPriority" json:"priority,omitempty"`
+	// digests lets the node check that the client's copy matches the timeline. The digest at after_seq_id detects a
+	// difference, and earlier ones locate it. It takes up to 64 digests of entries up to after_seq_id, in ascending SeqId
+	// order, with at most 20,000 in one call. It cannot be combined with from_cursor. Without it, the node checks only
+	// that the timeline reaches after_seq_id.
+	Digests []*VerifyPoint `protobuf:"bytes,5,rep,name=digests,proto3" json:"digests,omitempty"`
+	// only restricts the response to up to 64 intervals of SeqIds, in ascending order, for a client that already has the
+	// entries between them. Omitted entries still count against limit and max_bytes, so start the first interval right
+	// after after_seq_id. Without it, no entry is omitted.
+	Only []*SeqInterval `protobuf:"bytes,6,rep,name=only,proto3" json:"only,omitempty"`
+	// catch_up leaves out the entries that a reader does not need after an absence, such as other users' reactions. It
+	// cannot be combined with from_cursor or only. Without it, the response has every entry.
+	CatchUp       *CatchUp `protobuf:"bytes,7,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SyncPosition) Reset() {
+	*x = SyncPosition{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncPosition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncPosition) ProtoMessage() {}
+
+func (x *SyncPosition) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncPosition.ProtoReflect.Descriptor instead.
+func (*SyncPosition) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *SyncPosition) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *SyncPosition) GetStart() isSyncPosition_Start {
+	if x != nil {
+		return x.Start
+	}
+	return nil
+}
+
+func (x *SyncPosition) GetAfterSeqId() uint64 {
+	if x != nil {
+		if x, ok := x.Start.(*SyncPosition_AfterSeqId); ok {
+			return x.AfterSeqId
+		}
+	}
+	return 0
+}
+
+func (x *SyncPosition) GetFromCursor() bool {
+	if x != nil {
+		if x, ok := x.Start.(*SyncPosition_FromCursor); ok {
+			return x.FromCursor
+		}
+	}
+	return false
+}
+
+func (x *SyncPosition) GetPriority() SyncPriority {
+	if x != nil {
+		return x.Priority
+	}
+	return SyncPriority_SYNC_PRIORITY_UNSPECIFIED
+}
+
+func (x *SyncPosition) GetDigests() []*VerifyPoint {
+	if x != nil {
+		return x.Digests
+	}
+	return nil
+}
+
+func (x *SyncPosition) GetOnly() []*SeqInterval {
+	if x != nil {
+		return x.Only
+	}
+	return nil
+}
+
+func (x *SyncPosition) GetCatchUp() *CatchUp {
+	if x != nil {
+		return x.CatchUp
+	}
+	return nil
+}
+
+type isSyncPosition_Start interface {
+	isSyncPosition_Start()
+}
+
+type SyncPosition_AfterSeqId struct {
+	// after_seq_id starts the sync after this SeqId, the last one that the client has. With 0, it starts with the first
+	// entry.
+	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3,oneof"`
+}
+
+type SyncPosition_FromCursor struct {
+	// from_cursor starts the sync after the reader's delivered mark, or with the first entry if the reader has no
+	// cursor. If set, it must be true, and the request must have a reader.
+	FromCursor bool `protobuf:"varint,3,opt,name=from_cursor,json=fromCursor,proto3,oneof"`
+}
+
+func (*SyncPosition_AfterSeqId) isSyncPosition_Start() {}
+
+func (*SyncPosition_FromCursor) isSyncPosition_Start() {}
+
+// SyncTimeline holds what is new in one timeline.
+type SyncTimeline struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline summarizes the timeline at the moment of the read. For a timeline that was deleted or does not exist, its
+	// last_seq_id is 0.
+	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// after_seq_id is the SeqId after which the sync started: the request's after_seq_id, or the reader's delivered mark.
+	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
+	// messages holds the new entries in ascending SeqId order. They are contiguous unless the request has only or
+	// catch_up. The list can be empty if other timelines used up max_bytes.
+	Messages []*Message `protobuf:"bytes,3,rep,name=messages,proto3" json:"messages,omitempty"`
+	// previous_digest is the timeline's digest just before the first entry in messages. It is normally empty if there are
+	// no messages.
+	PreviousDigest []byte `protobuf:"bytes,4,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
+	// has_more is true if the timeline has further entries that this response does not include.
+	HasMore bool `protobuf:"varint,5,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
+	// trimmed_to_seq_id is the timeline's first remaining SeqId if entries that the client lacks are gone. The sync
+	// continues from there. It is 0 if no such entry is gone.
+	TrimmedToSeqId uint64 `protobuf:"varint,6,opt,name=trimmed_to_seq_id,json=trimmedToSeqId,proto3" json:"trimmed_to_seq_id,omitempty"`
+	// cursor is the reader's cursor, with its unread count. It is absent if the request has no reader. Entries before the
+	// cursor's floor_seq_id are hidden, so continue from there even if messages is empty.
+	Cursor *Cursor `protobuf:"bytes,7,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	// diverged is set if the client has entries that the timeline does not have, as after a restore of older data. The
+	// item then has no messages. Find the last equal entry with Verify, delete the client's entries after it, and sync
+	// from there.
+	Diverged *Diverged `protobuf:"bytes,8,opt,name=diverged,proto3" json:"diverged,omitempty"`
+	// caught_up says how far a sync with catch_up has advanced. It is absent without catch_up, and if the sync did not
+	// advance in this timeline.
+	CaughtUp      *CaughtUp `protobuf:"bytes,9,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SyncTimeline) Reset() {
+	*x = SyncTimeline{}
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SyncTimeline) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SyncTimeline) ProtoMessage() {}
+
+func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SyncTimeline.ProtoReflect.Descriptor instead.
+func (*SyncTimeline) Descriptor() ([]byte, []int) {
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *SyncTimeline) GetTimeline() *Timeline {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+func (x *SyncTimeline) GetAfterSeqId() uint64 {
+	if x != nil {
+		return x.AfterSeqId
+	}
+	return 0
+}
+
+func (x *SyncTimeline) GetMessages() []*Message {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *SyncTimeline) GetPreviousDigest() []byte {
+	if x != nil {
+		return x.PreviousDigest
+	}
+	return nil
+}
+
+func (x *SyncTimeline) GetHasMore() bool {
+	if x != nil {
+		return x.HasMore
+	}
+	return false
+}
+
+func (x *SyncTimeline) GetTrimmedToSeqId() uint64 {
+	if x != nil {
+		return x.TrimmedToSeqId
+	}
+	return 0
+}
+
+func (x *SyncTimeline) GetCursor() *Cursor {
+	if x != nil {
+		return x.Cursor
+	}
+	return nil
+}
+
+func (x *SyncTimeline) GetDiverged() *Diverged {
+	if x != nil {
+		return x.Diverged
+	}
+	return nil
+}
+
+func (x *SyncTimeline) GetCaughtUp() *CaughtUp {
+	if x != nil {
+		return x.CaughtUp
+	}
+	return nil
+}
+
+// TailSubscription asks for the entries of one timeline. It is refused with DIVERGED if the client's copy does not
+// match: the timeline ends before after_seq_id, or one of the digests differs.
 type TailSubscription struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Chosen by the client, and that of no other subscription of the stream.
-	Tag      uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// tag identifies the subscription in events and in unsubscribe. The client chooses any number, including 0, that no
+	// other subscription of the stream has.
+	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// timeline is the id of the timeline to follow. It is required, but the timeline need not exist yet.
 	Timeline string `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Where to begin. None of them is the same as after_seq_id = 0: with the first message.
+	// If none is set, the subscription starts with the timeline's first entry.
 	//
 	// Types that are valid to be assigned to Start:
 	//
 	//	*TailSubscription_AfterSeqId
 	//	*TailSubscription_Newest
-	Start    isTailSubscription_Start `protobuf_oneof:"start"`
-	Priority TailPriority             `protobuf:"varint,5,opt,name=priority,proto3,enum=tidemark.v1.TailPriority" json:"priority,omitempty"`
-	// Notices in place of messages: that there are some, without their contents.
+	Start isTailSubscription_Start `protobuf_oneof:"start"`
+	// priority sets the subscription's share of a busy stream. Without it, the priority is normal.
+	Priority TailPriority `protobuf:"varint,5,opt,name=priority,proto3,enum=tidemark.v1.TailPriority" json:"priority,omitempty"`
+	// notify_only sends notices, which have only the timeline's last SeqId, in place of messages. Without it, the stream
+	// carries the messages.
 	NotifyOnly bool `protobuf:"varint,6,opt,name=notify_only,json=notifyOnly,proto3" json:"notify_only,omitempty"`
-	// As in SyncPosition: that of after_seq_id is enough.
+	// digests lets the node check that the client's copy matches the timeline. It takes up to 64 digests of entries up to
+	// after_seq_id, in ascending SeqId order. The digest at after_seq_id is enough to detect a difference. Without it,
+	// the node checks only that the timeline reaches after_seq_id.
 	Digests []*VerifyPoint `protobuf:"bytes,7,rep,name=digests,proto3" json:"digests,omitempty"`
-	// The user, or USER#DEVICE, for whom the caller follows the timeline. In a conversation, the subscription gets what
-	// that user's own token would get, and ends when the user is removed. An inbox needs no reader.
+	// reader names the user, or USER#DEVICE, for whom the caller follows the timeline. In a conversation, the
+	// subscription gets only what that user's own token would get, and ends when the user is removed. An inbox needs no
+	// reader. Without it, the subscription uses the caller's own permissions.
 	Reader        string `protobuf:"bytes,8,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1965,7 +2843,7 @@ type TailSubscription struct {
 
 func (x *TailSubscription) Reset() {
 	*x = TailSubscription{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1977,7 +2855,7 @@ func (x *TailSubscription) String() string {
 func (*TailSubscription) ProtoMessage() {}
 
 func (x *TailSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[9]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1990,7 +2868,7 @@ func (x *TailSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailSubscription.ProtoReflect.Descriptor instead.
 func (*TailSubscription) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{9}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *TailSubscription) GetTag() uint64 {
@@ -2065,12 +2943,13 @@ type isTailSubscription_Start interface {
 }
 
 type TailSubscription_AfterSeqId struct {
-	// Behind this message, which the client has.
+	// after_seq_id starts the subscription after this SeqId, the last one that the client has. With 0, it starts with
+	// the first entry.
 	AfterSeqId uint64 `protobuf:"varint,3,opt,name=after_seq_id,json=afterSeqId,proto3,oneof"`
 }
 
 type TailSubscription_Newest struct {
-	// Behind the last message that this node has when it subscribes.
+	// newest starts the subscription after the last entry that the node has at that moment. If set, it must be true.
 	Newest bool `protobuf:"varint,4,opt,name=newest,proto3,oneof"`
 }
 
@@ -2078,100 +2957,13 @@ func (*TailSubscription_AfterSeqId) isTailSubscription_Start() {}
 
 func (*TailSubscription_Newest) isTailSubscription_Start() {}
 
-// TailResponse is what there is for some of the subscriptions. One without events is a
-// heartbeat; it comes every 2 seconds.
-type TailResponse struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	Events []*TailEvent           `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
-	// A session read at this position sees all messages that were sent so far.
-	Position     []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex uint64 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// This node has every write that was acknowledged longer ago than this. A node that is cut
-	// off delivers nothing new: turn to another one.
-	StalenessMillis uint64   `protobuf:"varint,4,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
-	History         *History `protobuf:"bytes,5,opt,name=history,proto3" json:"history,omitempty"`
-	// The messages that TailEvent.entries of this response refer to, each as its own timeline shows it.
-	Shared        []*Message `protobuf:"bytes,6,rep,name=shared,proto3" json:"shared,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *TailResponse) Reset() {
-	*x = TailResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *TailResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*TailResponse) ProtoMessage() {}
-
-func (x *TailResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[10]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use TailResponse.ProtoReflect.Descriptor instead.
-func (*TailResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{10}
-}
-
-func (x *TailResponse) GetEvents() []*TailEvent {
-	if x != nil {
-		return x.Events
-	}
-	return nil
-}
-
-func (x *TailResponse) GetPosition() []byte {
-	if x != nil {
-		return x.Position
-	}
-	return nil
-}
-
-func (x *TailResponse) GetAppliedIndex() uint64 {
-	if x != nil {
-		return x.AppliedIndex
-	}
-	return 0
-}
-
-func (x *TailResponse) GetStalenessMillis() uint64 {
-	if x != nil {
-		return x.StalenessMillis
-	}
-	return 0
-}
-
-func (x *TailResponse) GetHistory() *History {
-	if x != nil {
-		return x.History
-	}
-	return nil
-}
-
-func (x *TailResponse) GetShared() []*Message {
-	if x != nil {
-		return x.Shared
-	}
-	return nil
-}
-
-// TailEvent is one event of the subscription with the tag.
+// TailEvent is one event of one subscription.
 type TailEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Tag   uint64                 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// tag is the tag that the client gave the subscription.
+	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// If none is set, the event has entries instead.
+	//
 	// Types that are valid to be assigned to Event:
 	//
 	//	*TailEvent_Messages
@@ -2181,8 +2973,8 @@ type TailEvent struct {
 	//	*TailEvent_Error
 	//	*TailEvent_Unsubscribed
 	Event isTailEvent_Event `protobuf_oneof:"event"`
-	// In place of messages, and only on a call with the header "tidemark-accept: shared". A message that goes to many
-	// followed inboxes then travels once. On such a call, unsubscribed may wait for other events, or for 2 seconds.
+	// entries replaces messages with references into TailResponse.shared, so that a message for many subscribed inboxes
+	// is sent once. It is absent unless the call has the header "tidemark-accept: shared".
 	Entries       *TailEntries `protobuf:"bytes,8,opt,name=entries,proto3" json:"entries,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2190,7 +2982,7 @@ type TailEvent struct {
 
 func (x *TailEvent) Reset() {
 	*x = TailEvent{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2202,7 +2994,7 @@ func (x *TailEvent) String() string {
 func (*TailEvent) ProtoMessage() {}
 
 func (x *TailEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[11]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2215,7 +3007,7 @@ func (x *TailEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailEvent.ProtoReflect.Descriptor instead.
 func (*TailEvent) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{11}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *TailEvent) GetTag() uint64 {
@@ -2298,35 +3090,36 @@ type isTailEvent_Event interface {
 }
 
 type TailEvent_Messages struct {
-	// The next messages, contiguous with those before.
+	// messages delivers the next entries, which follow the previous ones without a gap.
 	Messages *TailMessages `protobuf:"bytes,2,opt,name=messages,proto3,oneof"`
 }
 
 type TailEvent_Notice struct {
-	// With notify_only: there are messages up to last_seq_id.
+	// notice reports that the timeline has new entries. Only a subscription with notify_only gets it.
 	Notice *TailNotice `protobuf:"bytes,3,opt,name=notice,proto3,oneof"`
 }
 
 type TailEvent_CaughtUp struct {
-	// Everything that this node has was sent. It comes again after each time that the
-	// subscription had fallen more than a page behind.
+	// caught_up reports that the node has sent everything that it has. It is sent again whenever the subscription
+	// catches up after falling more than a page behind.
 	CaughtUp *TailCaughtUp `protobuf:"bytes,4,opt,name=caught_up,json=caughtUp,proto3,oneof"`
 }
 
 type TailEvent_Trimmed struct {
-	// Messages before first_seq_id are gone, by a trim or a deletion; it goes on from there. A subscription past
-	// SeqId 0 gets it for a deletion even if it has all messages.
+	// trimmed reports that a trim or a deletion has removed entries, and that the subscription continues after them. A
+	// subscription past SeqId 0 gets this event for a deletion even if it has received every entry.
 	Trimmed *TailTrimmed `protobuf:"bytes,5,opt,name=trimmed,proto3,oneof"`
 }
 
 type TailEvent_Error struct {
-	// The subscription was refused, or has ended because the timeline is not what the client
-	// has (DIVERGED). The tag is free.
+	// error reports that the subscription was refused or has ended, for example with DIVERGED if the client's copy does
+	// not match the timeline. The tag can then be reused.
 	Error *Error `protobuf:"bytes,6,opt,name=error,proto3,oneof"`
 }
 
 type TailEvent_Unsubscribed struct {
-	// The subscription has ended, as asked for. The tag is free.
+	// unsubscribed confirms that the subscription has ended as the client asked. The tag can then be reused. On a call
+	// with the header "tidemark-accept: shared", this event may wait for other events, for up to 2 seconds.
 	Unsubscribed *TailUnsubscribed `protobuf:"bytes,7,opt,name=unsubscribed,proto3,oneof"`
 }
 
@@ -2342,13 +3135,15 @@ func (*TailEvent_Error) isTailEvent_Event() {}
 
 func (*TailEvent_Unsubscribed) isTailEvent_Event() {}
 
+// TailMessages holds consecutive entries of a subscribed timeline.
 type TailMessages struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Messages []*Message             `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
-	// The digest before the first of messages.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// messages holds the entries in ascending SeqId order.
+	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	// previous_digest is the timeline's digest just before the first entry in messages.
 	PreviousDigest []byte `protobuf:"bytes,2,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	// A hint for gateways and devices: each of the messages went to more than 32 inboxes, so nobody waits to see this
-	// one's delivered mark. It may be absent although that is so.
+	// crowded is a hint that each of the messages went to more than 32 inboxes. Nobody then waits for this recipient's
+	// delivered mark, so a gateway or device need not acknowledge at once. The hint can be false even for such messages.
 	Crowded       bool `protobuf:"varint,3,opt,name=crowded,proto3" json:"crowded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2356,7 +3151,7 @@ type TailMessages struct {
 
 func (x *TailMessages) Reset() {
 	*x = TailMessages{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2368,7 +3163,7 @@ func (x *TailMessages) String() string {
 func (*TailMessages) ProtoMessage() {}
 
 func (x *TailMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[12]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2381,7 +3176,7 @@ func (x *TailMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailMessages.ProtoReflect.Descriptor instead.
 func (*TailMessages) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *TailMessages) GetMessages() []*Message {
@@ -2405,16 +3200,18 @@ func (x *TailMessages) GetCrowded() bool {
 	return false
 }
 
+// TailNotice tells a subscription with notify_only that the timeline has new entries.
 type TailNotice struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	LastSeqId     uint64                 `protobuf:"varint,1,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// last_seq_id is the SeqId up to which the timeline has entries.
+	LastSeqId     uint64 `protobuf:"varint,1,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TailNotice) Reset() {
 	*x = TailNotice{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2426,7 +3223,7 @@ func (x *TailNotice) String() string {
 func (*TailNotice) ProtoMessage() {}
 
 func (x *TailNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[13]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2439,7 +3236,7 @@ func (x *TailNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailNotice.ProtoReflect.Descriptor instead.
 func (*TailNotice) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{13}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *TailNotice) GetLastSeqId() uint64 {
@@ -2449,10 +3246,11 @@ func (x *TailNotice) GetLastSeqId() uint64 {
 	return 0
 }
 
+// TailCaughtUp says that a subscription has received everything that the node has.
 type TailCaughtUp struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The timeline's last SeqId, as this node has it. If there is no such timeline it is 0, or the last deleted one
-	// after a trimmed event.
+	// last_seq_id is the timeline's last SeqId on this node. If the timeline does not exist, it is 0, or the last deleted
+	// SeqId after a trimmed event.
 	LastSeqId     uint64 `protobuf:"varint,1,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2460,7 +3258,7 @@ type TailCaughtUp struct {
 
 func (x *TailCaughtUp) Reset() {
 	*x = TailCaughtUp{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2472,7 +3270,7 @@ func (x *TailCaughtUp) String() string {
 func (*TailCaughtUp) ProtoMessage() {}
 
 func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[14]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2485,7 +3283,7 @@ func (x *TailCaughtUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailCaughtUp.ProtoReflect.Descriptor instead.
 func (*TailCaughtUp) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{14}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *TailCaughtUp) GetLastSeqId() uint64 {
@@ -2495,16 +3293,18 @@ func (x *TailCaughtUp) GetLastSeqId() uint64 {
 	return 0
 }
 
+// TailTrimmed says that a trim or a deletion has removed entries of a subscribed timeline.
 type TailTrimmed struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	FirstSeqId    uint64                 `protobuf:"varint,1,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// first_seq_id is the SeqId at which the subscription continues. All earlier entries are gone.
+	FirstSeqId    uint64 `protobuf:"varint,1,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TailTrimmed) Reset() {
 	*x = TailTrimmed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2516,7 +3316,7 @@ func (x *TailTrimmed) String() string {
 func (*TailTrimmed) ProtoMessage() {}
 
 func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[15]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2529,7 +3329,7 @@ func (x *TailTrimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailTrimmed.ProtoReflect.Descriptor instead.
 func (*TailTrimmed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{15}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *TailTrimmed) GetFirstSeqId() uint64 {
@@ -2539,6 +3339,7 @@ func (x *TailTrimmed) GetFirstSeqId() uint64 {
 	return 0
 }
 
+// TailUnsubscribed is the last event of a subscription that the client has ended.
 type TailUnsubscribed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2547,7 +3348,7 @@ type TailUnsubscribed struct {
 
 func (x *TailUnsubscribed) Reset() {
 	*x = TailUnsubscribed{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2559,7 +3360,7 @@ func (x *TailUnsubscribed) String() string {
 func (*TailUnsubscribed) ProtoMessage() {}
 
 func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[16]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2572,580 +3373,30 @@ func (x *TailUnsubscribed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TailUnsubscribed.ProtoReflect.Descriptor instead.
 func (*TailUnsubscribed) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{16}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{22}
 }
 
-type SyncRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The user, or USER#DEVICE, who syncs. In a conversation, the call gets what that user's own token would get. A call
-	// with acks or from_cursor needs a reader.
-	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
-	// Up to 10,000, each of another timeline, which need not exist. Without any, those of
-	// all timelines in which the reader has a cursor, from the cursor on, in pages of 10,000
-	// timelines: see page_token.
-	Have []*SyncPosition `protobuf:"bytes,2,rep,name=have,proto3" json:"have,omitempty"`
-	// What the reader got, or read, of the last Sync: up to 1,024, each of another
-	// timeline, all or nothing. They are applied before anything is read; if they fail the
-	// call fails, unless partial_success is set, and if the reading fails later they stand.
-	Acks []*AckItem `protobuf:"bytes,3,rep,name=acks,proto3" json:"acks,omitempty"`
-	// Of the whole answer, as it is encoded. At most 4 MiB; 0 is 2 MiB. One message is
-	// returned even if it is larger.
-	MaxBytes uint32 `protobuf:"varint,4,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	// Messages of each timeline. At most 1,000; 0 is 100.
-	Limit       uint32       `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
-	Consistency *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// next_page_token of the answer before. Only without have.
-	PageToken string `protobuf:"bytes,7,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	// As in AckRequest, for acks: those that fail are in failed_acks, and hold up nothing.
-	PartialSuccess bool `protobuf:"varint,8,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
-}
-
-func (x *SyncRequest) Reset() {
-	*x = SyncRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *SyncRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*SyncRequest) ProtoMessage() {}
-
-func (x *SyncRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[17]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use SyncRequest.ProtoReflect.Descriptor instead.
-func (*SyncRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{17}
-}
-
-func (x *SyncRequest) GetReader() string {
-	if x != nil {
-		return x.Reader
-	}
-	return ""
-}
-
-func (x *SyncRequest) GetHave() []*SyncPosition {
-	if x != nil {
-		return x.Have
-	}
-	return nil
-}
-
-func (x *SyncRequest) GetAcks() []*AckItem {
-	if x != nil {
-		return x.Acks
-	}
-	return nil
-}
-
-func (x *SyncRequest) GetMaxBytes() uint32 {
-	if x != nil {
-		return x.MaxBytes
-	}
-	return 0
-}
-
-func (x *SyncRequest) GetLimit() uint32 {
-	if x != nil {
-		return x.Limit
-	}
-	return 0
-}
-
-func (x *SyncRequest) GetConsistency() *Consistency {
-	if x != nil {
-		return x.Consistency
-	}
-	return nil
-}
-
-func (x *SyncRequest) GetPageToken() string {
-	if x != nil {
-		return x.PageToken
-	}
-	return ""
-}
-
-func (x *SyncRequest) GetPartialSuccess() bool {
-	if x != nil {
-		return x.PartialSuccess
-	}
-	return false
-}
-
-type SyncPosition struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Types that are valid to be assigned to Start:
-	//
-	//	*SyncPosition_AfterSeqId
-	//	*SyncPosition_FromCursor
-	Start    isSyncPosition_Start `protobuf_oneof:"start"`
-	Priority SyncPriority         `protobuf:"varint,4,opt,name=priority,proto3,enum=tidemark.v1.SyncPriority" json:"priority,omitempty"`
-	// Up to 64 digests that the client has of messages up to after_seq_id, in rising order of
-	// SeqId: that of after_seq_id says whether the timeline is still the one that was read, and
-	// earlier ones up to where. With after_seq_id only, and at most 20,000 in one call.
-	Digests []*VerifyPoint `protobuf:"bytes,5,rep,name=digests,proto3" json:"digests,omitempty"`
-	// Up to 64 intervals in rising order, for a client that has what lies between them. Other messages are left out of
-	// the answer, but count for its limits: begin the first one right after after_seq_id.
-	Only []*SeqInterval `protobuf:"bytes,6,rep,name=only,proto3" json:"only,omitempty"`
-	// Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only.
-	CatchUp       *CatchUp `protobuf:"bytes,7,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *SyncPosition) Reset() {
-	*x = SyncPosition{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *SyncPosition) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*SyncPosition) ProtoMessage() {}
-
-func (x *SyncPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[18]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use SyncPosition.ProtoReflect.Descriptor instead.
-func (*SyncPosition) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{18}
-}
-
-func (x *SyncPosition) GetTimeline() string {
-	if x != nil {
-		return x.Timeline
-	}
-	return ""
-}
-
-func (x *SyncPosition) GetStart() isSyncPosition_Start {
-	if x != nil {
-		return x.Start
-	}
-	return nil
-}
-
-func (x *SyncPosition) GetAfterSeqId() uint64 {
-	if x != nil {
-		if x, ok := x.Start.(*SyncPosition_AfterSeqId); ok {
-			return x.AfterSeqId
-		}
-	}
-	return 0
-}
-
-func (x *SyncPosition) GetFromCursor() bool {
-	if x != nil {
-		if x, ok := x.Start.(*SyncPosition_FromCursor); ok {
-			return x.FromCursor
-		}
-	}
-	return false
-}
-
-func (x *SyncPosition) GetPriority() SyncPriority {
-	if x != nil {
-		return x.Priority
-	}
-	return SyncPriority_SYNC_PRIORITY_UNSPECIFIED
-}
-
-func (x *SyncPosition) GetDigests() []*VerifyPoint {
-	if x != nil {
-		return x.Digests
-	}
-	return nil
-}
-
-func (x *SyncPosition) GetOnly() []*SeqInterval {
-	if x != nil {
-		return x.Only
-	}
-	return nil
-}
-
-func (x *SyncPosition) GetCatchUp() *CatchUp {
-	if x != nil {
-		return x.CatchUp
-	}
-	return nil
-}
-
-type isSyncPosition_Start interface {
-	isSyncPosition_Start()
-}
-
-type SyncPosition_AfterSeqId struct {
-	// The last SeqId that the client has; 0 for none.
-	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3,oneof"`
-}
-
-type SyncPosition_FromCursor struct {
-	// What the reader has acknowledged as delivered.
-	FromCursor bool `protobuf:"varint,3,opt,name=from_cursor,json=fromCursor,proto3,oneof"`
-}
-
-func (*SyncPosition_AfterSeqId) isSyncPosition_Start() {}
-
-func (*SyncPosition_FromCursor) isSyncPosition_Start() {}
-
-type SyncResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only timelines with news, higher priorities first. Timelines of one priority get equal
-	// parts of the budget; which of them come first is drawn anew in each call. A timeline
-	// that ends before after_seq_id is there too, without messages and after those with some: see
-	// SyncTimeline.diverged. Otherwise the timeline was deleted. In a session or local read, the node may
-	// just be behind.
-	Timelines []*SyncTimeline `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// The budget or a limit ended before all news was sent: sync again from there. If it is
-	// false, what was asked for and is not in timelines is up to date.
-	HasMore bool `protobuf:"varint,2,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
-	// The reader has more timelines than this page asked for; empty on the last one.
-	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	Position      []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads.
-	StalenessMillis uint64   `protobuf:"varint,6,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
-	History         *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
-	// Only with partial_success: the acks that failed, as far as half of max_bytes allows, and how many
-	// did. Those of timelines that were deleted need not be repeated.
-	FailedAcks     []*TimelineError `protobuf:"bytes,8,rep,name=failed_acks,json=failedAcks,proto3" json:"failed_acks,omitempty"`
-	FailedAckCount uint32           `protobuf:"varint,9,opt,name=failed_ack_count,json=failedAckCount,proto3" json:"failed_ack_count,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
-}
-
-func (x *SyncResponse) Reset() {
-	*x = SyncResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *SyncResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*SyncResponse) ProtoMessage() {}
-
-func (x *SyncResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[19]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use SyncResponse.ProtoReflect.Descriptor instead.
-func (*SyncResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{19}
-}
-
-func (x *SyncResponse) GetTimelines() []*SyncTimeline {
-	if x != nil {
-		return x.Timelines
-	}
-	return nil
-}
-
-func (x *SyncResponse) GetHasMore() bool {
-	if x != nil {
-		return x.HasMore
-	}
-	return false
-}
-
-func (x *SyncResponse) GetNextPageToken() string {
-	if x != nil {
-		return x.NextPageToken
-	}
-	return ""
-}
-
-func (x *SyncResponse) GetPosition() []byte {
-	if x != nil {
-		return x.Position
-	}
-	return nil
-}
-
-func (x *SyncResponse) GetAppliedIndex() uint64 {
-	if x != nil {
-		return x.AppliedIndex
-	}
-	return 0
-}
-
-func (x *SyncResponse) GetStalenessMillis() uint64 {
-	if x != nil {
-		return x.StalenessMillis
-	}
-	return 0
-}
-
-func (x *SyncResponse) GetHistory() *History {
-	if x != nil {
-		return x.History
-	}
-	return nil
-}
-
-func (x *SyncResponse) GetFailedAcks() []*TimelineError {
-	if x != nil {
-		return x.FailedAcks
-	}
-	return nil
-}
-
-func (x *SyncResponse) GetFailedAckCount() uint32 {
-	if x != nil {
-		return x.FailedAckCount
-	}
-	return 0
-}
-
-// SyncTimeline is what is new in one timeline.
-type SyncTimeline struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline *Timeline              `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The position that the client had.
-	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
-	// In rising order, and contiguous unless SyncPosition.only was given. There may be none if others took the budget.
-	Messages []*Message `protobuf:"bytes,3,rep,name=messages,proto3" json:"messages,omitempty"`
-	// The digest before the first of messages.
-	PreviousDigest []byte `protobuf:"bytes,4,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	HasMore        bool   `protobuf:"varint,5,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
-	// If not 0, what lies between after_seq_id and this SeqId is gone; messages start here.
-	TrimmedToSeqId uint64 `protobuf:"varint,6,opt,name=trimmed_to_seq_id,json=trimmedToSeqId,proto3" json:"trimmed_to_seq_id,omitempty"`
-	// Of the reader, if there is one, with what is unread. Messages do not start before its
-	// floor_seq_id, and there are none if the timeline ends before it: go on from there.
-	Cursor *Cursor `protobuf:"bytes,7,opt,name=cursor,proto3" json:"cursor,omitempty"`
-	// The client has what this timeline does not have, as after a restore of older data. There
-	// are no messages then: delete what the client has after the last equal message, which
-	// Verify finds, and sync from there.
-	Diverged *Diverged `protobuf:"bytes,8,opt,name=diverged,proto3" json:"diverged,omitempty"`
-	// Only with SyncPosition.catch_up.
-	CaughtUp      *CaughtUp `protobuf:"bytes,9,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *SyncTimeline) Reset() {
-	*x = SyncTimeline{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *SyncTimeline) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*SyncTimeline) ProtoMessage() {}
-
-func (x *SyncTimeline) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[20]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use SyncTimeline.ProtoReflect.Descriptor instead.
-func (*SyncTimeline) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{20}
-}
-
-func (x *SyncTimeline) GetTimeline() *Timeline {
-	if x != nil {
-		return x.Timeline
-	}
-	return nil
-}
-
-func (x *SyncTimeline) GetAfterSeqId() uint64 {
-	if x != nil {
-		return x.AfterSeqId
-	}
-	return 0
-}
-
-func (x *SyncTimeline) GetMessages() []*Message {
-	if x != nil {
-		return x.Messages
-	}
-	return nil
-}
-
-func (x *SyncTimeline) GetPreviousDigest() []byte {
-	if x != nil {
-		return x.PreviousDigest
-	}
-	return nil
-}
-
-func (x *SyncTimeline) GetHasMore() bool {
-	if x != nil {
-		return x.HasMore
-	}
-	return false
-}
-
-func (x *SyncTimeline) GetTrimmedToSeqId() uint64 {
-	if x != nil {
-		return x.TrimmedToSeqId
-	}
-	return 0
-}
-
-func (x *SyncTimeline) GetCursor() *Cursor {
-	if x != nil {
-		return x.Cursor
-	}
-	return nil
-}
-
-func (x *SyncTimeline) GetDiverged() *Diverged {
-	if x != nil {
-		return x.Diverged
-	}
-	return nil
-}
-
-func (x *SyncTimeline) GetCaughtUp() *CaughtUp {
-	if x != nil {
-		return x.CaughtUp
-	}
-	return nil
-}
-
-type AckRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 255 bytes of UTF-8 without control characters: a user, or user#device.
-	// A participant has one read mark and one floor. Those that one of its devices names move the participant's, and hold
-	// for all its devices. Only the delivered mark is the device's own. The reader must not be a former participant.
-	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
-	// 1 to 1,024, each of another timeline. All or nothing, unless partial_success is set.
-	Items []*AckItem `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
-	// Sets the marks that are given to what is given, also back: mark as unread. 0 is allowed
-	// then, and stands for nothing. A delivered mark before the read mark takes that back too.
-	// Under the name of a participant's device, a rewind changes only the delivered mark.
-	Rewind bool `protobuf:"varint,3,opt,name=rewind,proto3" json:"rewind,omitempty"`
-	// An item that fails, as because its timeline was deleted, is in failed, and the others are
-	// done.
-	PartialSuccess bool `protobuf:"varint,4,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
-}
-
-func (x *AckRequest) Reset() {
-	*x = AckRequest{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *AckRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*AckRequest) ProtoMessage() {}
-
-func (x *AckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[21]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use AckRequest.ProtoReflect.Descriptor instead.
-func (*AckRequest) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{21}
-}
-
-func (x *AckRequest) GetReader() string {
-	if x != nil {
-		return x.Reader
-	}
-	return ""
-}
-
-func (x *AckRequest) GetItems() []*AckItem {
-	if x != nil {
-		return x.Items
-	}
-	return nil
-}
-
-func (x *AckRequest) GetRewind() bool {
-	if x != nil {
-		return x.Rewind
-	}
-	return false
-}
-
-func (x *AckRequest) GetPartialSuccess() bool {
-	if x != nil {
-		return x.PartialSuccess
-	}
-	return false
-}
-
+// AckItem sets a reader's marks in one timeline. It needs at least one mark. A value below the current mark changes
+// nothing, and a value of 0 is refused, unless the request has rewind.
 type AckItem struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Beyond the last SeqId is an error, and so is 0. Less than the cursor has changes
-	// nothing. One of the three must be given.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline. It is required, and the item fails with TIMELINE_NOT_FOUND if the timeline does
+	// not exist.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must be from 1
+	// to the timeline's last SeqId. Without it, the delivered mark moves only with the read mark.
 	DeliveredSeqId *uint64 `protobuf:"varint,2,opt,name=delivered_seq_id,json=deliveredSeqId,proto3,oneof" json:"delivered_seq_id,omitempty"`
-	// Implies delivered.
+	// read_seq_id raises the read mark, and the delivered mark with it: the reader has read all entries up to this SeqId.
+	// It must be from 1 to the timeline's last SeqId. Without it, the item marks nothing as read, unless it has
+	// main_read_seq_id.
 	ReadSeqId *uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3,oneof" json:"read_seq_id,omitempty"`
-	// The first message that the reader may see, who joined late or cleared the history; at
-	// most one more than the last SeqId. It moves no other mark.
+	// floor_seq_id raises the floor, which hides all entries before this SeqId from a reader who joined late or cleared
+	// the history. It must be from 1 to the timeline's last SeqId plus 1, and moves no other mark. Without it, the floor
+	// stays as it is.
 	FloorSeqId *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
-	// In place of read_seq_id, or above it: raises the read mark, but leaves the replies in collapsed threads unread. Not
-	// with rewind.
+	// main_read_seq_id raises the read mark to this SeqId, but leaves the replies in collapsed threads unread; see
+	// docs/reference/tags.md. Give it in place of read_seq_id, or with a higher value. It cannot be combined with rewind.
+	// With 0, it has no effect.
 	MainReadSeqId uint64 `protobuf:"varint,5,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3153,7 +3404,7 @@ type AckItem struct {
 
 func (x *AckItem) Reset() {
 	*x = AckItem{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3165,7 +3416,7 @@ func (x *AckItem) String() string {
 func (*AckItem) ProtoMessage() {}
 
 func (x *AckItem) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[22]
+	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3178,7 +3429,7 @@ func (x *AckItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckItem.ProtoReflect.Descriptor instead.
 func (*AckItem) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{22}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *AckItem) GetTimeline() string {
@@ -3216,100 +3467,50 @@ func (x *AckItem) GetMainReadSeqId() uint64 {
 	return 0
 }
 
-type AckResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// The resulting cursors, in the order of the items, without those that failed.
-	Cursors  []*Cursor `protobuf:"bytes,1,rep,name=cursors,proto3" json:"cursors,omitempty"`
-	Position []byte    `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	// Only with partial_success.
-	Failed        []*TimelineError `protobuf:"bytes,3,rep,name=failed,proto3" json:"failed,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *AckResponse) Reset() {
-	*x = AckResponse{}
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *AckResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*AckResponse) ProtoMessage() {}
-
-func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpc_tidemarkv1_timeline_proto_msgTypes[23]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
-func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{23}
-}
-
-func (x *AckResponse) GetCursors() []*Cursor {
-	if x != nil {
-		return x.Cursors
-	}
-	return nil
-}
-
-func (x *AckResponse) GetPosition() []byte {
-	if x != nil {
-		return x.Position
-	}
-	return nil
-}
-
-func (x *AckResponse) GetFailed() []*TimelineError {
-	if x != nil {
-		return x.Failed
-	}
-	return nil
-}
-
+// Cursor records how far one reader has received and read one timeline.
 type Cursor struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	Timeline       string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Reader         string                 `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
-	DeliveredSeqId uint64                 `protobuf:"varint,3,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
-	// For a participant's device, this and floor_seq_id are the participant's, so the read mark can be above
-	// delivered_seq_id. A timeline's list has them under the user's name only.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the cursor's timeline.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// reader is the owner of the cursor: a user, or USER#DEVICE.
+	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
+	// delivered_seq_id is the delivered mark: the reader has received all entries up to this SeqId. It is 0 if the reader
+	// has acknowledged nothing.
+	DeliveredSeqId uint64 `protobuf:"varint,3,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
+	// read_seq_id is the read mark: the reader has read all entries up to this SeqId, or none if it is 0. A participant's
+	// device shows the participant's read mark, which can exceed the device's delivered_seq_id. In a listing by timeline,
+	// only the user's own cursor has that shared mark.
 	ReadSeqId uint64 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	// When it last changed, or the reader acknowledged something again: then it may be up to a
-	// day old.
+	// updated_at is the time of the cursor's last change. An acknowledgement that moves no mark refreshes it at most once
+	// a day. It is absent if the reader has no stored cursor.
 	UpdatedAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=updated_at,json=updatedAt,proto3" json:"updated_at,omitempty"`
-	// The timeline's last SeqId.
+	// last_seq_id is the timeline's last SeqId.
 	LastSeqId uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// What is before it is not shown to the reader; 0 if there is no floor.
+	// floor_seq_id is the floor: entries before this SeqId are hidden from the reader. It is 0 if there is no floor. A
+	// participant's device shows the participant's floor. In a listing by timeline, only the user's own cursor has that
+	// shared floor.
 	FloorSeqId uint64 `protobuf:"varint,7,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	// How many messages the reader has not read: of those that the timeline holds, the ones
-	// after read_seq_id and not before floor_seq_id that are neither redacted nor silent and whose sender is
-	// not the reader's own user. A user is what stands before the first "#" of a reader or sender.
-	// Only in the cursors of a reader and in Sync.
+	// unread counts the messages after the read mark and not before the floor. It leaves out redacted and silent
+	// messages, and those of the reader's own user, which is the part of the name before the first "#"; see
+	// docs/concepts/unread-counts.md. It is present only in Sync, and in ListCursors by reader.
 	Unread *uint64 `protobuf:"varint,8,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
-	// The server time of the timeline's newest message in a listing by reader, and else of its
-	// last entry.
+	// last_server_time is the server time of the timeline's last entry. In ListCursors by reader, it is the server time
+	// of the newest message instead.
 	LastServerTime *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=last_server_time,json=lastServerTime,proto3" json:"last_server_time,omitempty"`
-	// Only with unread: the first SeqId that the timeline has for the caller.
+	// first_seq_id is the first SeqId that the timeline holds for the caller. It is 0 unless unread is present.
 	FirstSeqId uint64 `protobuf:"varint,10,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	// Only with with_previews.
+	// preview holds what a list of conversations shows for the timeline. It is absent unless the request has
+	// with_previews.
 	Preview *Preview `protobuf:"bytes,11,opt,name=preview,proto3" json:"preview,omitempty"`
-	// Only with unread: how many of those messages have the tag @USER or @all, and the oldest of them, or 0.
-	UnreadMentions   uint64 `protobuf:"varint,12,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// unread_mentions counts the unread messages that mention the reader's user with the tag @USER or @all. It is 0
+	// unless unread is present.
+	UnreadMentions uint64 `protobuf:"varint,12,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// next_mention_seq_id is the SeqId of the oldest unread message that mentions the reader's user. It is 0 if there is
+	// none, or if unread is absent.
 	NextMentionSeqId uint64 `protobuf:"varint,13,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
-	// Only in the cursors of a timeline: the marks are no receipt for the messages before this SeqId. Those were hidden
-	// from the reader's user, or marked as read by its join. It is 0 if the marks cover all messages.
+	// from_seq_id is the first SeqId for which the marks count as receipts. Earlier messages were hidden from the
+	// reader's user, or were marked as read when the user joined. It is set only among the cursors of a timeline, and is
+	// 0 if the marks cover all messages.
 	FromSeqId     uint64 `protobuf:"varint,14,opt,name=from_seq_id,json=fromSeqId,proto3" json:"from_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3443,30 +3644,40 @@ func (x *Cursor) GetFromSeqId() uint64 {
 	return 0
 }
 
+// Timeline summarizes a timeline.
 type Timeline struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Timeline   string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	FirstSeqId uint64                 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	LastSeqId  uint64                 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// How many messages it holds. Revision entries, and entries of an inbox whose message is
-	// gone, have a SeqId and are none.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// first_seq_id is the SeqId of the oldest entry that the timeline holds for the caller. If there is none, it is
+	// last_seq_id plus 1.
+	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// last_seq_id is the SeqId of the newest entry, even if that entry has been trimmed. It is 0 if the timeline has
+	// never had an entry.
+	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// count is the number of messages that the timeline holds. Revision entries, and inbox entries whose message is gone,
+	// have a SeqId but do not count.
 	Count uint64 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
-	// Of the messages. Entries of an inbox count nothing.
-	Bytes     uint64                 `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// bytes is the total size of the ids, senders, types, payloads and attributes of the messages that the timeline
+	// holds. Inbox entries add nothing.
+	Bytes uint64 `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// created_at is the time at which the timeline was created, or created again after a deletion.
 	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
-	// The server time of the last entry, which may be an edit, a redaction or an expiry.
+	// last_server_time is the server time of the last entry, which may record an edit, a redaction or an expiry.
 	LastServerTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=last_server_time,json=lastServerTime,proto3" json:"last_server_time,omitempty"`
-	// The digest of the last entry.
+	// digest is the 16-byte hash of the timeline up to and including its last entry. It is all zeros if the request has
+	// without_content.
 	Digest []byte `protobuf:"bytes,8,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The digest of the entry before first_seq_id, if that is above 1: what is retained can
-	// still be verified from its start.
+	// trimmed_digest is the timeline's digest just before first_seq_id, from which a client can verify the remaining
+	// entries. It is empty if first_seq_id is 1.
 	TrimmedDigest []byte `protobuf:"bytes,9,opt,name=trimmed_digest,json=trimmedDigest,proto3" json:"trimmed_digest,omitempty"`
-	// Only in the answers of GetTimeline, ListTimelines and UpdateTimeline.
+	// attributes holds the key-value pairs that UpdateTimeline has set. Only GetTimeline, ListTimelines and
+	// UpdateTimeline return it.
 	Attributes map[string]string `protobuf:"bytes,10,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// How many participants it has. Only in the answers of GetTimeline and ListTimelines.
+	// participant_count is the number of participants. Only GetTimeline and ListTimelines set it.
 	ParticipantCount uint64 `protobuf:"varint,11,opt,name=participant_count,json=participantCount,proto3" json:"participant_count,omitempty"`
-	// The server time of the newest message that is not silent; absent if the timeline holds none. No edit, redaction,
-	// expiry or reaction changes it. Only in the answers of GetTimeline and ListTimelines.
+	// active_at is the server time of the newest message that is not silent. Edits, redactions, expiries and reactions do
+	// not change it. Only GetTimeline and ListTimelines set it, and it is absent if the timeline holds no such message.
 	ActiveAt      *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3586,12 +3797,13 @@ func (x *Timeline) GetActiveAt() *timestamppb.Timestamp {
 	return nil
 }
 
-// Gap stands for reactions that were not delivered, so that a reader can go on without them.
+// Gap stands for entries that a reader did not receive and does not need: reactions and, in a sync with catch_up,
+// superseded edits. With it, the reader can continue to verify digests without fetching those entries.
 type Gap struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The last entry before the reactions.
+	// after_seq_id is the SeqId of the last entry before the skipped entries.
 	AfterSeqId uint64 `protobuf:"varint,1,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
-	// The digest of the last of them.
+	// digest is the timeline's digest at the last skipped entry.
 	Digest        []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3641,12 +3853,13 @@ func (x *Gap) GetDigest() []byte {
 	return nil
 }
 
-// Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
-// lifetime grows, so do not keep the message as it is.
+// Withheld stands for expired content that the cluster still stores but does not return. The content comes back if the
+// clock was wrong or the timeline's lifetime is extended, so do not cache the message in this state.
 type Withheld struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The content hash of what was appended, which the digest chain needs; see docs/reference/format.md. For an entry of
-	// an inbox it is the source's, and for a revision entry it equals revises.content_hash.
+	// content_hash is the 32-byte hash of the content as it was appended, which a client needs to verify the digest; see
+	// docs/reference/format.md. An inbox entry has the hash of its source message. In a revision entry, it equals
+	// revises.content_hash.
 	ContentHash   []byte `protobuf:"bytes,1,opt,name=content_hash,json=contentHash,proto3" json:"content_hash,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3689,22 +3902,24 @@ func (x *Withheld) GetContentHash() []byte {
 	return nil
 }
 
-// Revision says how a message differs from what was appended. SeqId, message_id, sender,
-// times and digest stay.
+// Revision describes the newest edit or the redaction of a message. A revision never changes the message's SeqId,
+// message_id, sender, times or digest.
 type Revision struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Counts the revisions of the message, from 1. It is 0 when the subscriber of a channel gets another user's reaction.
-	Revision uint64                 `protobuf:"varint,1,opt,name=revision,proto3" json:"revision,omitempty"`
-	Time     *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
-	// Its entry in the message's timeline. 0 if the message was imported, and that entry was
-	// not yet: the content is that of the time of the export.
+	// revision is the number of times that the message has been revised, starting at 1. It is 0 when a read-only
+	// participant of a channel gets another user's reaction, whose sender and content are hidden.
+	Revision uint64 `protobuf:"varint,1,opt,name=revision,proto3" json:"revision,omitempty"`
+	// time is the server time of the newest revision.
+	Time *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
+	// seq_id is the SeqId of the newest revision entry in the message's timeline. It is 0 if the message was imported and
+	// that entry has not been imported yet. The content is then as it was at the export.
 	SeqId uint64 `protobuf:"varint,3,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// type, payload and attributes were taken away for good.
+	// redacted is true if the message's type, payload and attributes were removed for good.
 	Redacted bool `protobuf:"varint,4,opt,name=redacted,proto3" json:"redacted,omitempty"`
-	// The content hash of what was appended, with which the digest chain goes on; see
-	// docs/reference/format.md.
+	// original_content_hash is the 32-byte hash of the content as it was first appended, which a client needs to verify
+	// the digest; see docs/reference/format.md.
 	OriginalContentHash []byte `protobuf:"bytes,5,opt,name=original_content_hash,json=originalContentHash,proto3" json:"original_content_hash,omitempty"`
-	// With redacted: the message's timer has run out. Apps draw nothing for it.
+	// expired is true if the message was redacted because its timer ran out. Apps show nothing for such a message.
 	Expired       bool `protobuf:"varint,6,opt,name=expired,proto3" json:"expired,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3782,29 +3997,32 @@ func (x *Revision) GetExpired() bool {
 	return false
 }
 
-// Revises is what a revision entry says.
+// Revises describes the edit or redaction that a revision entry announces.
 type Revises struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The revised message, in the timeline of the entry; of an entry of an inbox, in that of
-	// its source.
+	// seq_id is the SeqId of the revised message in the same timeline, or for an inbox entry in the source timeline. It
+	// is 0 if the entry is compacted.
 	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// The revision that the entry is about.
+	// revision is the number of the revision that this entry announces, starting at 1. It is 0 if the entry is compacted.
 	Revision uint64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
-	Redacted bool   `protobuf:"varint,3,opt,name=redacted,proto3" json:"redacted,omitempty"`
-	// The content hash of the message with this revision; 32 zeros of a redaction.
+	// redacted is true if the revision is a redaction, and false if it is an edit.
+	Redacted bool `protobuf:"varint,3,opt,name=redacted,proto3" json:"redacted,omitempty"`
+	// content_hash is the 32-byte hash of the message's content after this revision. It is all zeros for a redaction, and
+	// if the entry is compacted.
 	ContentHash []byte `protobuf:"bytes,4,opt,name=content_hash,json=contentHash,proto3" json:"content_hash,omitempty"`
-	// The message has a newer revision, whose entry comes later: this one has no content.
+	// superseded is true if the message has a newer revision, whose entry comes later. A superseded entry has no content.
 	Superseded bool `protobuf:"varint,5,opt,name=superseded,proto3" json:"superseded,omitempty"`
-	// The message was trimmed, or is from before the caller's join: the entry has no content.
+	// gone is true if the revised message was trimmed, or is from before the caller joined. The entry then has no
+	// content.
 	Gone bool `protobuf:"varint,6,opt,name=gone,proto3" json:"gone,omitempty"`
-	// The entry is superseded and was compacted, as a policy may ask for: nothing else is known
-	// of it or here but seq_id, server_time and digest of the entry. The chain of digests goes on
-	// from that one, which cannot be computed any more.
+	// compacted is true if a retention policy has reduced this superseded entry to its SeqId, server time and digest. The
+	// digest can no longer be recomputed, so a client accepts it and verifies later entries from there.
 	Compacted bool `protobuf:"varint,7,opt,name=compacted,proto3" json:"compacted,omitempty"`
-	// The archived content of the entry was lost, and an operator has given it up. Whatever the
-	// entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
+	// lost is true if the entry's archived content was lost and an operator has given it up. The entry reads as a
+	// compacted one, whatever it was before. Its server time and digest may be placeholders.
 	Lost bool `protobuf:"varint,8,opt,name=lost,proto3" json:"lost,omitempty"`
-	// With redacted: as in Revision.
+	// expired is true if the revision is a redaction that the message's timer caused. Apps show nothing for such a
+	// message.
 	Expired       bool `protobuf:"varint,9,opt,name=expired,proto3" json:"expired,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3903,14 +4121,17 @@ func (x *Revises) GetExpired() bool {
 	return false
 }
 
-// Source is the message that an entry of an inbox refers to.
+// Source identifies the message that an inbox entry refers to.
 type Source struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	SeqId    uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	Digest   []byte                 `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The message was trimmed or deleted, or edited after this inbox had left its recipients: of the
-	// entry only the message_id is left.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline that holds the message.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_id is the SeqId of the message in its own timeline.
+	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// digest is the message's digest in its own timeline.
+	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
+	// gone is true if the message was trimmed or deleted, or was edited after this inbox had left the recipient set. Of
+	// the message's fields, the inbox entry then has only message_id.
 	Gone          bool `protobuf:"varint,4,opt,name=gone,proto3" json:"gone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3976,9 +4197,11 @@ func (x *Source) GetGone() bool {
 
 type AppendBatchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// With fan_out, all items of a call together reach at most 20,000 inboxes.
+	// items lists 1 to 1,024 appends, of at most 4 MiB together, which are applied in order. Together they may deliver to
+	// at most 20,000 inboxes.
 	Items []*AppendRequest `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
-	// All or nothing, in one log entry of at most 512 KiB.
+	// atomic applies all items or none, in one Raft log entry of at most 512 KiB. If one item fails, the others fail with
+	// BATCH_ABORTED. Without it, each item succeeds or fails by itself.
 	Atomic        bool `protobuf:"varint,2,opt,name=atomic,proto3" json:"atomic,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4030,9 +4253,10 @@ func (x *AppendBatchRequest) GetAtomic() bool {
 
 type AppendBatchResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// One for each item, in order.
-	Results       []*AppendBatchResult `protobuf:"bytes,1,rep,name=results,proto3" json:"results,omitempty"`
-	Position      []byte               `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// results holds one result for each item, in the order of the request.
+	Results []*AppendBatchResult `protobuf:"bytes,1,rep,name=results,proto3" json:"results,omitempty"`
+	// position is an opaque log position. A session read at this position sees all items that were appended.
+	Position      []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4081,8 +4305,11 @@ func (x *AppendBatchResponse) GetPosition() []byte {
 	return nil
 }
 
+// AppendBatchResult is the outcome of one item of a batch.
 type AppendBatchResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
+	// One of the two is always set.
+	//
 	// Types that are valid to be assigned to Outcome:
 	//
 	//	*AppendBatchResult_Response
@@ -4152,10 +4379,12 @@ type isAppendBatchResult_Outcome interface {
 }
 
 type AppendBatchResult_Response struct {
+	// response is the result of an item that succeeded.
 	Response *AppendResponse `protobuf:"bytes,1,opt,name=response,proto3,oneof"`
 }
 
 type AppendBatchResult_Error struct {
+	// error says why the item failed.
 	Error *Error `protobuf:"bytes,2,opt,name=error,proto3,oneof"`
 }
 
@@ -4163,15 +4392,17 @@ func (*AppendBatchResult_Response) isAppendBatchResult_Outcome() {}
 
 func (*AppendBatchResult_Error) isAppendBatchResult_Outcome() {}
 
-// Error is the status of one item of a call that has many.
+// Error is the failure of one item in a call or stream that has many items. See docs/errors.md for the reasons.
 type Error struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A google.rpc.Code.
+	// code is the gRPC status code, as a google.rpc.Code number.
 	Code int32 `protobuf:"varint,1,opt,name=code,proto3" json:"code,omitempty"`
-	// The reason of the ErrorInfo, such as MESSAGE_ID_CONFLICT.
-	Reason  string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// reason is the stable name of the error, such as MESSAGE_ID_CONFLICT, as in google.rpc.ErrorInfo.
+	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// message describes the error for a person. Programs should test reason instead.
 	Message string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
-	// The metadata of the ErrorInfo, such as the field.
+	// metadata holds the details of the error, such as the name of an invalid field, as in google.rpc.ErrorInfo. It is
+	// empty if the reason has no details.
 	Metadata      map[string]string `protobuf:"bytes,4,rep,name=metadata,proto3" json:"metadata,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4235,11 +4466,13 @@ func (x *Error) GetMetadata() map[string]string {
 	return nil
 }
 
-// TimelineError says which timeline of a call for many failed, and why.
+// TimelineError reports the failure of one timeline in a call that names many.
 type TimelineError struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Timeline      string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Error         *Error                 `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline whose item failed.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// error says why the item failed.
+	Error         *Error `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4290,12 +4523,14 @@ func (x *TimelineError) GetError() *Error {
 
 type AppendStreamRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Chosen by the client, and returned with the reply. With a frame it is the tag of the first
-	// append. The others have the numbers after it.
+	// tag is any number that the client chooses, including 0. The response to this append repeats it. With a frame, it is
+	// the tag of the first append, and the following appends have consecutive tags.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
-	// An append, or a frame of them. docs/reference/format.md says when a client may send frames.
-	Append        *AppendRequest `protobuf:"bytes,2,opt,name=append,proto3" json:"append,omitempty"`
-	Frame         *AppendFrame   `protobuf:"bytes,3,opt,name=frame,proto3" json:"frame,omitempty"`
+	// append is a single append. A request needs exactly one of append and frame.
+	Append *AppendRequest `protobuf:"bytes,2,opt,name=append,proto3" json:"append,omitempty"`
+	// frame carries many appends. A request needs exactly one of append and frame. Send frames only after negotiating
+	// them; see docs/reference/format.md.
+	Frame         *AppendFrame `protobuf:"bytes,3,opt,name=frame,proto3" json:"frame,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4351,10 +4586,10 @@ func (x *AppendStreamRequest) GetFrame() *AppendFrame {
 	return nil
 }
 
-// AppendFrame has many appends in one message.
+// AppendFrame carries many appends in one request of an AppendStream.
 type AppendFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 1,024, which take effect in this order.
+	// appends lists 1 to 1,024 appends, which take effect in this order.
 	Appends       []*FramedAppend `protobuf:"bytes,1,rep,name=appends,proto3" json:"appends,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4397,30 +4632,51 @@ func (x *AppendFrame) GetAppends() []*FramedAppend {
 	return nil
 }
 
-// FramedAppend is an AppendRequest as nodes store it in their log. The node does not encode it
-// again, as long as its fields are encoded in the order of their numbers.
+// FramedAppend is an AppendRequest in the form in which nodes store it in the Raft log. If its fields are encoded in
+// the order of their numbers, the node does not have to encode it again.
 type FramedAppend struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The fields that AppendRequest has too have the same limits. Names and texts are UTF-8.
-	Timeline  []byte `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// timeline is the id of the timeline to append to: 1 to 320 bytes of UTF-8 without control characters. It is
+	// required.
+	Timeline []byte `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// message_id is the idempotency key of the message within its timeline: 1 to 255 bytes of UTF-8 without control
+	// characters. It is required.
 	MessageId []byte `protobuf:"bytes,2,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	Sender    []byte `protobuf:"bytes,3,opt,name=sender,proto3" json:"sender,omitempty"`
-	Type      []byte `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
-	// In the byte order of their keys, each key once.
+	// sender names the user, or USER#DEVICE, who sends the message, in at most 255 bytes of UTF-8. Without it, the
+	// message has no sender.
+	Sender []byte `protobuf:"bytes,3,opt,name=sender,proto3" json:"sender,omitempty"`
+	// type tells readers how to interpret the payload, in at most 255 bytes of UTF-8. It may be empty.
+	Type []byte `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
+	// attributes holds optional key-value pairs, with at most 4 KiB of keys and values together. The keys must be
+	// distinct, and in ascending byte order.
 	Attributes []*FramedAttribute `protobuf:"bytes,5,rep,name=attributes,proto3" json:"attributes,omitempty"`
-	// Nanoseconds since 1970.
-	ClientTime        *int64  `protobuf:"fixed64,6,opt,name=client_time,json=clientTime,proto3,oneof" json:"client_time,omitempty"`
+	// client_time is the time of sending by the sender's clock, in nanoseconds since the Unix epoch. Without it, the
+	// message has no client time.
+	ClientTime *int64 `protobuf:"fixed64,6,opt,name=client_time,json=clientTime,proto3,oneof" json:"client_time,omitempty"`
+	// expected_last_seq_id makes the append fail with SEQUENCE_CONFLICT unless the timeline's last SeqId has this value.
+	// Without it, the append is unconditional.
 	ExpectedLastSeqId *uint64 `protobuf:"varint,7,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
-	Payload           []byte  `protobuf:"bytes,8,opt,name=payload,proto3" json:"payload,omitempty"`
-	// FanOut.recipients, and FanOut.inboxes.
-	FanOutRecipients *bool    `protobuf:"varint,9,opt,name=fan_out_recipients,json=fanOutRecipients,proto3,oneof" json:"fan_out_recipients,omitempty"`
-	FanOutInboxes    [][]byte `protobuf:"bytes,10,rep,name=fan_out_inboxes,json=fanOutInboxes,proto3" json:"fan_out_inboxes,omitempty"`
-	// AppendRequest.advance_sender_cursor.
+	// payload is the body of the message: at most 256 KiB of any bytes. It may be empty.
+	Payload []byte `protobuf:"bytes,8,opt,name=payload,proto3" json:"payload,omitempty"`
+	// fan_out_recipients says whether the timeline's recipient set gets the message, as FanOut.recipients does. If it is
+	// absent and fan_out_inboxes is empty, the append acts like an AppendRequest without fan_out.
+	FanOutRecipients *bool `protobuf:"varint,9,opt,name=fan_out_recipients,json=fanOutRecipients,proto3,oneof" json:"fan_out_recipients,omitempty"`
+	// fan_out_inboxes lists up to 1,000 distinct inboxes that get the message, as FanOut.inboxes does. The list may be
+	// empty.
+	FanOutInboxes [][]byte `protobuf:"bytes,10,rep,name=fan_out_inboxes,json=fanOutInboxes,proto3" json:"fan_out_inboxes,omitempty"`
+	// advance_sender also moves the sender's read mark to the new message, as AppendRequest.advance_sender_cursor does.
+	// Without it, no cursor moves.
 	AdvanceSender *bool `protobuf:"varint,11,opt,name=advance_sender,json=advanceSender,proto3,oneof" json:"advance_sender,omitempty"`
-	// As in AppendRequest. expires_at is in nanoseconds since 1970.
-	TimerSeconds   *uint64 `protobuf:"varint,14,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
-	ExpiresAt      uint64  `protobuf:"varint,15,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
-	AdvanceOwnLine bool    `protobuf:"varint,16,opt,name=advance_own_line,json=advanceOwnLine,proto3" json:"advance_own_line,omitempty"`
+	// timer_seconds makes the message disappear this many seconds after its server time, up to 100 years. With 0, the
+	// message has no timer. Without this field, the timeline's attribute "tidemark.timer" decides.
+	TimerSeconds *uint64 `protobuf:"varint,14,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
+	// expires_at gives an absolute expiry time in nanoseconds since the Unix epoch, for a message that is sent again
+	// after a restore. It cannot be combined with timer_seconds. With 0, timer_seconds or the timeline's timer decides.
+	ExpiresAt uint64 `protobuf:"varint,15,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	// advance_own_line narrows advance_sender, which it requires, to the message's own collapsed thread, or to the
+	// messages outside threads if the message is no reply. Without it, advance_sender marks all messages and replies as
+	// read.
+	AdvanceOwnLine bool `protobuf:"varint,16,opt,name=advance_own_line,json=advanceOwnLine,proto3" json:"advance_own_line,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -4553,10 +4809,13 @@ func (x *FramedAppend) GetAdvanceOwnLine() bool {
 	return false
 }
 
+// FramedAttribute is one attribute of a FramedAppend.
 type FramedAttribute struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	Value         []byte                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// key is the name of the attribute in UTF-8. It must not be empty.
+	Key []byte `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// value is the value of the attribute in UTF-8. It may be empty.
+	Value         []byte `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4607,16 +4866,20 @@ func (x *FramedAttribute) GetValue() []byte {
 
 type AppendStreamResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// With outcomes it is the tag of the first of them.
+	// tag is the tag of the append that this response answers. With outcomes, it is the tag of the first outcome.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// If none is set, the response has outcomes instead.
+	//
 	// Types that are valid to be assigned to Outcome:
 	//
 	//	*AppendStreamResponse_Response
 	//	*AppendStreamResponse_Error
 	Outcome isAppendStreamResponse_Outcome `protobuf_oneof:"outcome"`
-	// For a client that understands frames: the outcomes of appends with consecutive tags.
+	// outcomes holds the results of appends with consecutive tags, starting at tag. A client that has negotiated frames
+	// gets all its results here. For other clients, the list is empty.
 	Outcomes []*AppendOutcome `protobuf:"bytes,4,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
-	// Opaque. A session read with it sees all appends in outcomes.
+	// position is an opaque log position. A session read at this position sees all appends in outcomes. It can be empty
+	// if outcomes has no successful append.
 	Position      []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4703,11 +4966,13 @@ type isAppendStreamResponse_Outcome interface {
 }
 
 type AppendStreamResponse_Response struct {
+	// response is the result of an append that succeeded.
 	Response *AppendResponse `protobuf:"bytes,2,opt,name=response,proto3,oneof"`
 }
 
 type AppendStreamResponse_Error struct {
-	// Only what a retry would not mend: anything else ends the stream with a status.
+	// error says why the append failed. Only an error that a retry cannot fix is reported here. Any other error ends
+	// the stream with its status.
 	Error *Error `protobuf:"bytes,3,opt,name=error,proto3,oneof"`
 }
 
@@ -4715,18 +4980,25 @@ func (*AppendStreamResponse_Response) isAppendStreamResponse_Outcome() {}
 
 func (*AppendStreamResponse_Error) isAppendStreamResponse_Outcome() {}
 
-// AppendOutcome is the outcome of one append.
+// AppendOutcome is the result of one append on a stream that uses frames.
 type AppendOutcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// As in AppendResponse.
+	// seq_id is the SeqId of the message in its timeline.
 	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// Nanoseconds since 1970.
-	ServerTime        int64  `protobuf:"fixed64,2,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
-	Digest            []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
-	Duplicate         bool   `protobuf:"varint,4,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
-	Inboxes           uint32 `protobuf:"varint,5,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// server_time is the time that the cluster assigned to the message, in nanoseconds since the Unix epoch. It is 0 for
+	// a duplicate of a message that has been trimmed.
+	ServerTime int64 `protobuf:"fixed64,2,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
+	// digest is the 16-byte hash of the timeline up to and including the message. It is not known for a duplicate of a
+	// message that has been trimmed.
+	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
+	// duplicate is true if the append was a retry and changed nothing. The outcome then describes the first append.
+	Duplicate bool `protobuf:"varint,4,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	// inboxes is the number of inboxes that got an entry for the message. It is 0 for a duplicate.
+	Inboxes uint32 `protobuf:"varint,5,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// recipients_version is the version of the recipient set that the message was delivered to. It is 0 for a duplicate,
+	// and if no recipient set was used.
 	RecipientsVersion uint64 `protobuf:"varint,6,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
-	// If present, the append failed, and no other field is.
+	// error says why the append failed. If it is present, no other field is set.
 	Error         *Error `protobuf:"bytes,7,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4811,13 +5083,14 @@ func (x *AppendOutcome) GetError() *Error {
 	return nil
 }
 
-// History names the line of history that a cluster is on. When it is another one than before, as
-// after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
+// History identifies one unbroken line of a cluster's data. A restore or a recovery begins a new history, in which a
+// client's stored data may no longer match; see docs/build/after-a-restore.md.
 type History struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A UUID. It is empty until the cluster has a name.
+	// cluster_id is the UUID of the cluster. It is empty until the cluster has been given one.
 	ClusterId string `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
-	// Counts, from 1, how often the cluster was made of what was left of it.
+	// epoch starts at 1, and rises each time that the cluster is recovered from a surviving node or a standby is
+	// promoted.
 	Epoch         uint32 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4868,18 +5141,23 @@ func (x *History) GetEpoch() uint32 {
 }
 
 type GetRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline that holds the message. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// One of the two is required.
+	//
 	// Types that are valid to be assigned to By:
 	//
 	//	*GetRequest_SeqId
 	//	*GetRequest_MessageId
-	By          isGetRequest_By `protobuf_oneof:"by"`
-	Consistency *Consistency    `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// As in ReadRequest.
+	By isGetRequest_By `protobuf_oneof:"by"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// without_content leaves out the message's payload and attributes, and sets all digests and content hashes to zeros.
+	// The verb inspect then suffices. Without it, the message comes with its content.
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// The user, or USER#DEVICE, for whom the caller asks. In a conversation, the call gets what that user's own token
-	// would get. Without a reader, the call has the caller's own rights.
+	// reader names the user, or USER#DEVICE, for whom the caller asks. In a conversation, the call returns only what that
+	// user's own token would get. Without it, the call uses the caller's own permissions.
 	Reader        string `protobuf:"bytes,6,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4973,10 +5251,12 @@ type isGetRequest_By interface {
 }
 
 type GetRequest_SeqId struct {
+	// seq_id selects the entry with this SeqId. It must be at least 1.
 	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3,oneof"`
 }
 
 type GetRequest_MessageId struct {
+	// message_id selects the message with this id. An id finds a message only in its own timeline, and not in an inbox.
 	MessageId string `protobuf:"bytes,3,opt,name=message_id,json=messageId,proto3,oneof"`
 }
 
@@ -4985,11 +5265,17 @@ func (*GetRequest_SeqId) isGetRequest_By() {}
 func (*GetRequest_MessageId) isGetRequest_By() {}
 
 type GetResponse struct {
-	state           protoimpl.MessageState `protogen:"open.v1"`
-	Message         *Message               `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	Position        []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex    uint64                 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	StalenessMillis uint64                 `protobuf:"varint,4,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// message is the requested entry, with its newest content.
+	Message *Message `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// staleness_millis bounds the age of the data: the response reflects every write that was acknowledged more than this
+	// many milliseconds ago. It is 0 for a linearizable read.
+	StalenessMillis uint64 `protobuf:"varint,4,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -5052,15 +5338,19 @@ func (x *GetResponse) GetStalenessMillis() uint64 {
 	return 0
 }
 
-// CatchUp asks for entries without reactions and superseded revisions. The reactions of the reader's own user stay.
+// CatchUp asks a Sync to leave out other users' reactions, and the edits that a later revision has replaced. It can
+// also skip old messages.
 type CatchUp struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The last SeqId of the interval. 0 is the end of the timeline.
+	// last_seq_id ends the interval to catch up on at this SeqId, inclusive. With 0, the interval reaches the end of the
+	// timeline.
 	LastSeqId uint64 `protobuf:"varint,1,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// If the interval has more messages than this, the answer skips them: it has only revision entries and
-	// participation events. Those entries and reactions do not count as messages. 0 always skips.
+	// skip_above skips all messages of the interval if there are more than this many. The response then has only revision
+	// entries and participation events, which tell an inbox of joins and removals. Those entries and reactions do not
+	// count as messages. With 0, the response always skips. Without this field, it never skips.
 	SkipAbove *uint64 `protobuf:"varint,2,opt,name=skip_above,json=skipAbove,proto3,oneof" json:"skip_above,omitempty"`
-	// The server time of the newest message that the reader has. An answer that skips leaves out the revisions of later ones.
+	// newest_stored is the server time of the newest message that the client has. A response that skips messages leaves
+	// out the revisions of later messages. Without it, those revisions are included.
 	NewestStored  *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=newest_stored,json=newestStored,proto3" json:"newest_stored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5117,15 +5407,18 @@ func (x *CatchUp) GetNewestStored() *timestamppb.Timestamp {
 	return nil
 }
 
-// CaughtUp says how far the answer to a CatchUp reaches.
+// CaughtUp says how far a Sync with catch_up has advanced in one timeline.
 type CaughtUp struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The last entry that was sent or left out, and its digest. Go on from there, even if no message has come.
-	SeqId  uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// seq_id is the SeqId of the last entry that was returned or left out. Give it as after_seq_id in the next Sync, even
+	// if no message was returned.
+	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// digest is the timeline's digest at seq_id.
 	Digest []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
-	// For each of the messages, the digest of the entry before it. It is empty if that entry is in the answer too.
+	// previous_digests holds, for each entry in SyncTimeline.messages, the timeline's digest just before that entry. An
+	// item is empty if the preceding entry is in the response too.
 	PreviousDigests [][]byte `protobuf:"bytes,3,rep,name=previous_digests,json=previousDigests,proto3" json:"previous_digests,omitempty"`
-	// The answer skips messages. Go on with a skip_above of 0.
+	// skipped is true if the response skips messages. Continue the interval with skip_above set to 0.
 	Skipped       bool `protobuf:"varint,4,opt,name=skipped,proto3" json:"skipped,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5189,11 +5482,14 @@ func (x *CaughtUp) GetSkipped() bool {
 	return false
 }
 
-// SeqInterval is the SeqIds from first to last, both included.
+// SeqInterval is a range of SeqIds.
 type SeqInterval struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	First         uint64                 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
-	Last          uint64                 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// first is the lowest SeqId of the range, inclusive. It must be at least 1, and above the end of the previous
+	// interval.
+	First uint64 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	// last is the highest SeqId of the range, inclusive. It must not be less than first.
+	Last          uint64 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5242,12 +5538,12 @@ func (x *SeqInterval) GetLast() uint64 {
 	return 0
 }
 
-// Diverged says how far a timeline is what a client has read.
+// Diverged says where a client's copy of a timeline stops matching the cluster's.
 type Diverged struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The last SeqId up to which a digest has shown that both are equal; 0 if none has.
+	// equal_to_seq_id is the last SeqId up to which a digest proves both copies equal. It is 0 if no digest matched.
 	EqualToSeqId uint64 `protobuf:"varint,1,opt,name=equal_to_seq_id,json=equalToSeqId,proto3" json:"equal_to_seq_id,omitempty"`
-	// The first SeqId that is known to differ, or that the timeline does not reach.
+	// differs_at_seq_id is the first SeqId that is known to differ, or that the cluster's timeline does not reach.
 	DiffersAtSeqId uint64 `protobuf:"varint,2,opt,name=differs_at_seq_id,json=differsAtSeqId,proto3" json:"differs_at_seq_id,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -5298,12 +5594,14 @@ func (x *Diverged) GetDiffersAtSeqId() uint64 {
 }
 
 type VerifyRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// 1 to 1,024, in rising order of SeqId: what the client has computed, or was told. Those of
-	// messages that are gone are passed over; it is MESSAGE_NOT_FOUND if all are.
-	Points        []*VerifyPoint `protobuf:"bytes,2,rep,name=points,proto3" json:"points,omitempty"`
-	Consistency   *Consistency   `protobuf:"bytes,3,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to compare. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// points lists 1 to 1,024 digests that the client has computed or received, in ascending SeqId order. Points of
+	// trimmed entries are skipped, and the call fails with MESSAGE_NOT_FOUND if no point is left to compare.
+	Points []*VerifyPoint `protobuf:"bytes,2,rep,name=points,proto3" json:"points,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency   *Consistency `protobuf:"bytes,3,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5359,11 +5657,12 @@ func (x *VerifyRequest) GetConsistency() *Consistency {
 	return nil
 }
 
-// VerifyPoint is the digest of one message, which stands for all messages up to it.
+// VerifyPoint is the digest of a timeline at one entry, which covers all entries up to there.
 type VerifyPoint struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	SeqId uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// 16 bytes.
+	// seq_id is the SeqId of the entry. It must be at least 1.
+	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// digest is the entry's digest, as in Message.digest. It must have 16 bytes.
 	Digest        []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5415,18 +5714,23 @@ func (x *VerifyPoint) GetDigest() []byte {
 
 type VerifyResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// All points are those of the timeline, and so is everything before the last of them.
+	// equal is true if all compared points match. The client's copy then equals the timeline up to the last point.
 	Equal bool `protobuf:"varint,1,opt,name=equal,proto3" json:"equal,omitempty"`
-	// The last point up to which all is equal, or 0. If not equal, the first difference lies
-	// after it and not after differs_at_seq_id, which is that of the first point that differs.
-	EqualToSeqId   uint64 `protobuf:"varint,2,opt,name=equal_to_seq_id,json=equalToSeqId,proto3" json:"equal_to_seq_id,omitempty"`
+	// equal_to_seq_id is the SeqId of the last point up to which both copies are equal. It is 0 if no point matched.
+	EqualToSeqId uint64 `protobuf:"varint,2,opt,name=equal_to_seq_id,json=equalToSeqId,proto3" json:"equal_to_seq_id,omitempty"`
+	// differs_at_seq_id is the SeqId of the first point that differs, or that the timeline does not reach. The first
+	// difference lies after equal_to_seq_id, and at or before this SeqId. It is 0 if equal is true.
 	DiffersAtSeqId uint64 `protobuf:"varint,3,opt,name=differs_at_seq_id,json=differsAtSeqId,proto3" json:"differs_at_seq_id,omitempty"`
-	// The digest of the timeline there; empty if the timeline ends before it.
+	// digest is the timeline's own digest at differs_at_seq_id. It is empty if equal is true, or if the timeline ends
+	// before that SeqId.
 	Digest []byte `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The timeline as the same view shows it.
-	Timeline      *Timeline `protobuf:"bytes,5,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Position      []byte    `protobuf:"bytes,6,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64    `protobuf:"varint,7,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// timeline summarizes the timeline at the moment of the comparison.
+	Timeline *Timeline `protobuf:"bytes,5,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,6,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex  uint64 `protobuf:"varint,7,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5510,14 +5814,18 @@ func (x *VerifyResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
-// TailEntries is a TailMessages whose contents are in TailResponse.shared.
+// TailEntries holds consecutive entries of a subscribed timeline, as references into TailResponse.shared.
 type TailEntries struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	Entries        []*TailEntry           `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
-	PreviousDigest []byte                 `protobuf:"bytes,2,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	Crowded        bool                   `protobuf:"varint,3,opt,name=crowded,proto3" json:"crowded,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// entries holds the entries in ascending SeqId order.
+	Entries []*TailEntry `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	// previous_digest is the timeline's digest just before the first item in entries.
+	PreviousDigest []byte `protobuf:"bytes,2,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
+	// crowded is a hint that each of the messages went to more than 32 inboxes. Nobody then waits for this recipient's
+	// delivered mark, so a gateway or device need not acknowledge at once. The hint can be false even for such messages.
+	Crowded       bool `protobuf:"varint,3,opt,name=crowded,proto3" json:"crowded,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TailEntries) Reset() {
@@ -5571,18 +5879,21 @@ func (x *TailEntries) GetCrowded() bool {
 	return false
 }
 
-// TailEntry is a shared message itself if seq_id is 0. Otherwise it is the entry of the subscription's timeline that
-// has the message as its source.
+// TailEntry is one entry of a subscribed timeline whose content is in TailResponse.shared. It is either the shared
+// message itself, or an inbox entry that has the shared message as its source.
 type TailEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// An index of TailResponse.shared.
+	// shared is the index of the message in TailResponse.shared, starting at 0.
 	Shared uint32 `protobuf:"varint,1,opt,name=shared,proto3" json:"shared,omitempty"`
-	SeqId  uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// In nanoseconds since 1970.
-	ServerTimeNanos int64  `protobuf:"varint,3,opt,name=server_time_nanos,json=serverTimeNanos,proto3" json:"server_time_nanos,omitempty"`
-	Digest          []byte `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// seq_id is the SeqId of the inbox entry. It is 0 if the entry is the shared message itself.
+	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// server_time_nanos is the server time of the inbox entry, in nanoseconds since the Unix epoch. It is 0 if the entry
+	// is the shared message itself.
+	ServerTimeNanos int64 `protobuf:"varint,3,opt,name=server_time_nanos,json=serverTimeNanos,proto3" json:"server_time_nanos,omitempty"`
+	// digest is the digest of the inbox entry. It is empty if the entry is the shared message itself.
+	Digest        []byte `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TailEntry) Reset() {
@@ -5645,26 +5956,30 @@ func (x *TailEntry) GetDigest() []byte {
 
 type ChangesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Where to begin. None of them: with the first change that is retained.
+	// If none is set, the stream starts with the oldest change that the feed retains.
 	//
 	// Types that are valid to be assigned to Start:
 	//
 	//	*ChangesRequest_Position
 	//	*ChangesRequest_Now
 	Start isChangesRequest_Start `protobuf_oneof:"start"`
-	// Only timelines whose ids begin with it, up to 320 bytes; empty for all.
+	// prefix restricts the stream to the timelines whose ids begin with it, and has at most 320 bytes. Without it, the
+	// stream covers all timelines but the cluster's audit trails.
 	Prefix string `protobuf:"bytes,3,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// What the node must have applied before it begins. Without, a stream from now waits for
-	// what was acknowledged, and others for nothing: their positions say it all.
+	// consistency says what the node must have applied before the stream begins. Without it, a stream with now waits for
+	// all acknowledged writes, and any other stream begins at once.
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// As in ReadRequest.
+	// without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
+	// zeros. The verb inspect then suffices. Without it, messages come with their content.
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// Also delivers the changes of participants.
+	// with_participants also delivers joins, removals and other changes of participants. Without it, the stream leaves
+	// those out.
 	WithParticipants bool `protobuf:"varint,6,opt,name=with_participants,json=withParticipants,proto3" json:"with_participants,omitempty"`
-	// Also delivers the changes of dialogs. The caller gets them where it has the verb read. A user's
-	// mark in an inbox and the deletion of its settings count as such, whatever the prefix.
+	// with_dialogs also delivers the changes of dialogs, which hold each user's state in a conversation, wherever the
+	// caller has the verb read. A user's mark in an inbox and the deletion of a user's settings count as such changes,
+	// whatever the prefix. Without it, the stream leaves those out.
 	WithDialogs bool `protobuf:"varint,7,opt,name=with_dialogs,json=withDialogs,proto3" json:"with_dialogs,omitempty"`
-	// Each appended message comes with its entries in inboxes.
+	// with_inboxes adds to each appended message the inbox entries that refer to it. Without it, Change.inboxes is empty.
 	WithInboxes   bool `protobuf:"varint,8,opt,name=with_inboxes,json=withInboxes,proto3" json:"with_inboxes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5772,15 +6087,16 @@ type isChangesRequest_Start interface {
 }
 
 type ChangesRequest_Position struct {
-	// Behind a change or response that the client has. It fails with CHANGES_TRIMMED if
-	// changes after it are not retained any more, and with HISTORY_CHANGED if it is of
-	// another cluster, of this one before it was recovered by hand, or after all that the
-	// cluster has. A node that has not applied so much waits until it has.
+	// position resumes the stream after this opaque position, taken from a Change or a ChangesResponse. The call fails
+	// with CHANGES_TRIMMED if the feed no longer retains the changes that follow. It fails with HISTORY_CHANGED if the
+	// position is from another cluster, from before a manual recovery, or beyond the end of the cluster's log. A node
+	// that is behind the position waits until it has caught up.
 	Position []byte `protobuf:"bytes,1,opt,name=position,proto3,oneof"`
 }
 
 type ChangesRequest_Now struct {
-	// Behind everything that was acknowledged before the call, unless consistency says else.
+	// now starts the stream after all writes that were acknowledged before the call, unless consistency asks for less.
+	// If set, it must be true.
 	Now bool `protobuf:"varint,2,opt,name=now,proto3,oneof"`
 }
 
@@ -5788,22 +6104,29 @@ func (*ChangesRequest_Position) isChangesRequest_Start() {}
 
 func (*ChangesRequest_Now) isChangesRequest_Start() {}
 
-// ChangesResponse is the next changes. One without is a heartbeat; it comes every 2 seconds.
+// ChangesResponse carries the next changes. An idle stream gets a response without changes every 2 seconds, as a
+// heartbeat.
 type ChangesResponse struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Changes []*Change              `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`
-	// The place after all that was delivered, and after what does not have the prefix.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// changes holds the next changes in the order of the Raft log. It is empty in a heartbeat.
+	Changes []*Change `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`
+	// position is the opaque position after this response, including the changes that the request filtered out. Store it,
+	// and give it as ChangesRequest.position to resume.
 	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	// Everything that this node has was delivered.
-	CaughtUp     bool   `protobuf:"varint,3,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
+	// caught_up is true if the stream has delivered everything that this node has applied.
+	CaughtUp bool `protobuf:"varint,3,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node has applied.
 	AppliedIndex uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// This node has every write that was acknowledged longer ago than this. A node that is cut
-	// off delivers nothing new: turn to another one.
-	StalenessMillis uint64   `protobuf:"varint,5,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
-	History         *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
-	// Empty if the caller may read and follow all timelines with the prefix. Otherwise an opaque value that changes
-	// when the exceptions do. The feed leaves those timelines out, so a consumer with a copy must then drop the
-	// timelines that it has lost, and read those that it has gained.
+	// staleness_millis bounds how far the node is behind: it has every write that was acknowledged more than this many
+	// milliseconds ago. A node that is cut off delivers nothing new, so reconnect to another node if the value keeps
+	// growing.
+	StalenessMillis uint64 `protobuf:"varint,5,opt,name=staleness_millis,json=stalenessMillis,proto3" json:"staleness_millis,omitempty"`
+	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+	// client has stored may no longer match the cluster's.
+	History *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
+	// exceptions is an opaque fingerprint of the timelines with the prefix that the caller may not read or follow, and
+	// that the feed leaves out. It is empty if there are none. When it changes, a consumer that keeps a copy must drop
+	// the timelines that it has lost, and read those that it has gained.
 	Exceptions    []byte `protobuf:"bytes,7,opt,name=exceptions,proto3" json:"exceptions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5888,13 +6211,15 @@ func (x *ChangesResponse) GetExceptions() []byte {
 	return nil
 }
 
-// Change is one change of one timeline. What a fan-out puts into inboxes is no change of its
-// own: it follows from the message.
+// Change is one change of one timeline. The inbox entries that a fan-out creates are not changes of their own.
 type Change struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The place after this change.
+	// position is the opaque position just after this change. Give it as ChangesRequest.position to resume.
 	Position []byte `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
+	// timeline is the id of the timeline that changed.
 	Timeline string `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// One of them is always set.
+	//
 	// Types that are valid to be assigned to Change:
 	//
 	//	*Change_Appended
@@ -5904,16 +6229,19 @@ type Change struct {
 	//	*Change_Participant
 	//	*Change_Dialog
 	Change isChange_Change `protobuf_oneof:"change"`
-	// The message in appended is history that Import has brought, with a server time of the past.
+	// imported is true if the entry in appended came from Import, and therefore has a server time in the past.
 	Imported bool `protobuf:"varint,8,opt,name=imported,proto3" json:"imported,omitempty"`
-	// Only with participant and dialog: the cluster clock at the change.
+	// changed_at is the time on the cluster's clock at a change of a participant or a dialog. It is absent for other
+	// changes.
 	ChangedAt *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=changed_at,json=changedAt,proto3" json:"changed_at,omitempty"`
-	// Only with participant: the principal that made the change. It is empty without authentication.
+	// actor is the authenticated caller that changed a participant. It is empty for other changes, and in a cluster
+	// without authentication.
 	Actor string `protobuf:"bytes,11,opt,name=actor,proto3" json:"actor,omitempty"`
-	// Only with with_inboxes: where the message or revision entry was delivered, as far as the caller
-	// may read those inboxes. An entry may have been trimmed since: gone is never set.
+	// inboxes lists the inbox entries that refer to the appended entry, in the inboxes that the caller may read. Their
+	// field gone is never set, even if an entry has been trimmed since. The list is empty without with_inboxes.
 	Inboxes []*InboxEntry `protobuf:"bytes,12,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
-	// The number of all its inboxes.
+	// inbox_count is the number of inboxes that got the appended entry, including those that the caller may not read. It
+	// is 0 without with_inboxes.
 	InboxCount    uint32 `protobuf:"varint,13,opt,name=inbox_count,json=inboxCount,proto3" json:"inbox_count,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6064,34 +6392,35 @@ type isChange_Change interface {
 }
 
 type Change_Appended struct {
-	// A message that was appended or imported.
+	// appended is a message or revision entry that was appended or imported.
 	Appended *Message `protobuf:"bytes,3,opt,name=appended,proto3,oneof"`
 }
 
 type Change_GoneSeqId struct {
-	// The SeqId of a message that was appended or imported, and is gone meanwhile: it was
-	// trimmed, or its timeline deleted, which is a change further on.
+	// gone_seq_id is the SeqId of an appended or imported entry that no longer exists. A later change reports the trim
+	// or the deletion that removed it.
 	GoneSeqId uint64 `protobuf:"varint,4,opt,name=gone_seq_id,json=goneSeqId,proto3,oneof"`
 }
 
 type Change_TrimmedFirstSeqId struct {
-	// Messages before this SeqId were trimmed.
+	// trimmed_first_seq_id reports a trim: the entries before this SeqId were removed.
 	TrimmedFirstSeqId uint64 `protobuf:"varint,5,opt,name=trimmed_first_seq_id,json=trimmedFirstSeqId,proto3,oneof"`
 }
 
 type Change_DeletedLastSeqId struct {
-	// The timeline was deleted, with its messages up to this SeqId.
+	// deleted_last_seq_id reports that the timeline was deleted, with its entries up to this SeqId.
 	DeletedLastSeqId uint64 `protobuf:"varint,6,opt,name=deleted_last_seq_id,json=deletedLastSeqId,proto3,oneof"`
 }
 
 type Change_Participant struct {
-	// Only with with_participants: a user has joined or changed or, without a role, was removed.
-	// It has no joined_at. A deletion removes all participants without such changes.
+	// participant reports that a user has joined, has changed or, if role is unspecified, was removed. The record has
+	// no joined_at. Deleting a timeline removes its participants without such changes. Only a stream with
+	// with_participants gets it.
 	Participant *Participant `protobuf:"bytes,7,opt,name=participant,proto3,oneof"`
 }
 
 type Change_Dialog struct {
-	// Only with with_dialogs.
+	// dialog reports that a dialog may have changed. Only a stream with with_dialogs gets it.
 	Dialog *DialogChange `protobuf:"bytes,9,opt,name=dialog,proto3,oneof"`
 }
 
@@ -6107,14 +6436,16 @@ func (*Change_Participant) isChange_Change() {}
 
 func (*Change_Dialog) isChange_Change() {}
 
-// Preview is what a list of conversations shows of one.
+// Preview holds what a list of conversations shows for one conversation.
 type Preview struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The newest message that is not silent and not before the reader's floor; absent if there is none.
+	// newest is the newest message that the reader may see and that is neither silent nor expired. With collapsed
+	// threads, replies do not count. It is absent if there is no such message, and can be absent if the newest messages
+	// have expired.
 	Newest *Message `protobuf:"bytes,1,opt,name=newest,proto3" json:"newest,omitempty"`
-	// Those of the timeline.
+	// attributes holds the timeline's attributes, which UpdateTimeline sets. It is empty if the timeline has none.
 	Attributes map[string]string `protobuf:"bytes,2,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// That of the reader's user, if it is a participant.
+	// role is the role of the reader's user in the conversation. It is unspecified if the user is not a participant.
 	Role          ParticipantRole `protobuf:"varint,3,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6173,10 +6504,10 @@ func (x *Preview) GetRole() ParticipantRole {
 
 type DeleteCursorsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Whose cursors: 1 to 255 bytes.
+	// reader names the owner of the cursors: a user, or USER#DEVICE, in 1 to 255 bytes. It is required.
 	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
-	// 1 to 1,024, each once. One that does not exist, or in which the reader has no cursor, is
-	// no error.
+	// timelines lists 1 to 1,024 distinct timelines in which to delete the reader's cursor. A timeline that does not
+	// exist, or in which the reader has no cursor, is skipped.
 	Timelines     []string `protobuf:"bytes,2,rep,name=timelines,proto3" json:"timelines,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6228,8 +6559,9 @@ func (x *DeleteCursorsRequest) GetTimelines() []string {
 
 type DeleteCursorsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How many cursors there were.
-	Deleted       uint32 `protobuf:"varint,1,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	// deleted is the number of cursors that existed and were deleted.
+	Deleted uint32 `protobuf:"varint,1,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	// position is an opaque log position. A session read at this position sees the deletion.
 	Position      []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6281,32 +6613,43 @@ func (x *DeleteCursorsResponse) GetPosition() []byte {
 
 type ListCursorsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
+	// One of the two is required.
+	//
 	// Types that are valid to be assigned to By:
 	//
 	//	*ListCursorsRequest_Timeline
 	//	*ListCursorsRequest_Reader
 	By isListCursorsRequest_By `protobuf_oneof:"by"`
-	// With timeline: only cursors with at least this read_seq_id. In a conversation these are the readers of that
-	// message: the cursors of users, and not of devices, whose from_seq_id is not after it.
+	// read_at_least returns only the cursors whose read mark is at or after this SeqId, and requires timeline. In a
+	// conversation, the result is the users who have read that message: it leaves out devices, and cursors whose
+	// from_seq_id is after the message. With 0, no cursor is left out.
 	ReadAtLeast uint64 `protobuf:"varint,3,opt,name=read_at_least,json=readAtLeast,proto3" json:"read_at_least,omitempty"`
-	// With timeline: no cursors in the reply, only their count. Takes no page_token.
+	// count_only returns the number of matching cursors in count, and no cursors. It requires timeline, and cannot be
+	// combined with page_token. Without it, the call returns cursors.
 	CountOnly bool `protobuf:"varint,4,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
-	// At most 1,000; 0 is 100.
+	// page_size is the largest number of cursors in the page. The default is 100, and the maximum is 1,000.
 	PageSize uint32 `protobuf:"varint,5,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// next_page_token of the page before.
-	PageToken   string       `protobuf:"bytes,6,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+	// Without it, the call returns the first page.
+	PageToken string `protobuf:"bytes,6,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,7,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// With reader: the order of the timelines.
+	// order sorts the cursors of a reader. Without it, a reader's cursors come in the order in which their timelines were
+	// created, and a timeline's cursors in byte order of the readers.
 	Order CursorOrder `protobuf:"varint,8,opt,name=order,proto3,enum=tidemark.v1.CursorOrder" json:"order,omitempty"`
-	// With reader: only its cursors in these timelines, up to 1,000 and each once, on one page.
-	// Where it has none it gets one without marks, which says what is unread.
+	// timelines returns the reader's cursors in only these timelines, up to 1,000 distinct ones, on one page. Where the
+	// reader has no cursor, the response has one without marks, which still has the unread count. It requires reader, and
+	// cannot be combined with order, page_size or page_token. Without it, the call lists all of the reader's cursors.
 	Timelines []string `protobuf:"bytes,9,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// With reader: each cursor has a preview. A page then ends at max_bytes, which is at most 4 MiB;
-	// 0 is 2 MiB. With timelines, which has one page, the call fails there instead.
-	WithPreviews bool   `protobuf:"varint,10,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
-	MaxBytes     uint32 `protobuf:"varint,11,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	// With timeline: if the conversation has more participants than this, the answer has receipt_counts in place of
-	// cursors.
+	// with_previews adds a preview with the newest message to each cursor, and requires reader. Without it, the cursors
+	// have no preview.
+	WithPreviews bool `protobuf:"varint,10,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	// max_bytes limits the encoded size of a response with previews. The default is 2 MiB, and the maximum is 4 MiB. The
+	// page ends at the limit, but a request with timelines fails with INVALID_ARGUMENT instead.
+	MaxBytes uint32 `protobuf:"varint,11,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	// counts_above returns receipt_counts in place of cursors if the conversation has more participants than this. It
+	// requires timeline, and cannot be combined with count_only, read_at_least or page_token. Without it, the call never
+	// returns receipt_counts.
 	CountsAbove   *uint32 `protobuf:"varint,12,opt,name=counts_above,json=countsAbove,proto3,oneof" json:"counts_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6442,10 +6785,13 @@ type isListCursorsRequest_By interface {
 }
 
 type ListCursorsRequest_Timeline struct {
+	// timeline lists the cursors of all readers of this timeline.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3,oneof"`
 }
 
 type ListCursorsRequest_Reader struct {
+	// reader lists the cursors of this user, or USER#DEVICE, in all timelines that the caller may see, each with its
+	// unread count.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3,oneof"`
 }
 
@@ -6455,18 +6801,26 @@ func (*ListCursorsRequest_Reader) isListCursorsRequest_By() {}
 
 type ListCursorsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In the order that was asked for.
+	// cursors holds the page in the requested order. It is empty with count_only, and if receipt_counts is set.
 	Cursors []*Cursor `protobuf:"bytes,1,rep,name=cursors,proto3" json:"cursors,omitempty"`
-	// Only with count_only.
+	// count is the number of matching cursors. It is 0 without count_only.
 	Count uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
-	// Empty on the last page.
-	NextPageToken string   `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	Position      []byte   `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64   `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	History       *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
-	// Those of timelines that do not exist.
-	Failed        []*TimelineError `protobuf:"bytes,7,rep,name=failed,proto3" json:"failed,omitempty"`
-	ReceiptCounts *ReceiptCounts   `protobuf:"bytes,8,opt,name=receipt_counts,json=receiptCounts,proto3" json:"receipt_counts,omitempty"`
+	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
+	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+	// client has stored may no longer match the cluster's.
+	History *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
+	// failed lists, each with TIMELINE_NOT_FOUND, the items of the request's timelines that do not exist or that the
+	// caller may not read. It is empty if there are none.
+	Failed []*TimelineError `protobuf:"bytes,7,rep,name=failed,proto3" json:"failed,omitempty"`
+	// receipt_counts summarizes the cursors of a large conversation. It is absent unless the conversation has more
+	// participants than counts_above, and the caller may see their marks.
+	ReceiptCounts *ReceiptCounts `protobuf:"bytes,8,opt,name=receipt_counts,json=receiptCounts,proto3" json:"receipt_counts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6557,16 +6911,19 @@ func (x *ListCursorsResponse) GetReceiptCounts() *ReceiptCounts {
 	return nil
 }
 
-// ReceiptCounts stands for the cursors of a large conversation.
+// ReceiptCounts summarizes the cursors of a large conversation, in place of listing them.
 type ReceiptCounts struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// How many users have read each of the newest 20 messages, in rising order of SeqId. A message without an item has
-	// the count of the item before it.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the conversation.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// read says how many users have read each of the newest 20 messages that are not silent, in ascending SeqId order. A
+	// message without an item has the count of the preceding item. If there is no such message, the list has one item
+	// with zeros.
 	Read []*ReadCount `protobuf:"bytes,2,rep,name=read,proto3" json:"read,omitempty"`
-	// The two users who have read furthest, and the two whose devices have stored most. One of two is not the viewer.
+	// highest holds the marks of the two users who have read furthest, and of the two whose devices have received most,
+	// each user once. In each pair, at least one user is not the viewer.
 	Highest []*UserMarks `protobuf:"bytes,3,rep,name=highest,proto3" json:"highest,omitempty"`
-	// The last SeqId that the counts cover.
+	// last_seq_id is the SeqId of the newest message that read covers, or 0 if it covers none.
 	LastSeqId     uint64 `protobuf:"varint,4,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6630,10 +6987,12 @@ func (x *ReceiptCounts) GetLastSeqId() uint64 {
 	return 0
 }
 
+// ReadCount says how many users have read one message.
 type ReadCount struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	SeqId uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// The users whose read mark has reached the message, without its sender.
+	// seq_id is the SeqId of the message.
+	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// users is the number of users whose read mark has reached the message, not counting its sender.
 	Users         uint64 `protobuf:"varint,2,opt,name=users,proto3" json:"users,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6683,12 +7042,17 @@ func (x *ReadCount) GetUsers() uint64 {
 	return 0
 }
 
+// UserMarks says how far one user has received and read a conversation.
 type UserMarks struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	User           string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	DeliveredSeqId uint64                 `protobuf:"varint,2,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
-	ReadSeqId      uint64                 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	// As in Cursor.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// user is the name of the user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// delivered_seq_id is the highest delivered mark among the user and the user's devices, or 0 if there is none.
+	DeliveredSeqId uint64 `protobuf:"varint,2,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
+	// read_seq_id is the user's read mark, or 0 if the user has read nothing.
+	ReadSeqId uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// from_seq_id is the first SeqId for which the marks count as receipts. Earlier messages were hidden from the user,
+	// or were marked as read when the user joined. It is 0 if the marks cover all messages.
 	FromSeqId     uint64 `protobuf:"varint,4,opt,name=from_seq_id,json=fromSeqId,proto3" json:"from_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6754,17 +7118,21 @@ func (x *UserMarks) GetFromSeqId() uint64 {
 
 type SetRecipientsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// It is created if it does not exist.
+	// timeline is the id of the timeline whose recipient set changes. It is required. The call creates the timeline if it
+	// does not exist.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Empties the set before add. Not with remove.
+	// replace empties the set before add is applied. It cannot be combined with remove. Without it, the set keeps the
+	// inboxes that remove does not name.
 	Replace bool `protobuf:"varint,2,opt,name=replace,proto3" json:"replace,omitempty"`
-	// Inboxes, which are timelines. Together with remove up to 1,000 in one call, each once;
-	// one that is there already, or not, is no error. A set has at most 10,000: larger
-	// groups are for fan-out on read (Sync).
-	Add    []string `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`
+	// add lists the ids of the inboxes to add, and may be empty. An inbox that is already in the set is ignored. One call
+	// takes up to 1,000 distinct inboxes in add and remove together. A set holds at most 10,000 inboxes, so the readers
+	// of a larger group must read the timeline itself, as with Sync.
+	Add []string `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`
+	// remove lists the ids of the inboxes to remove, and may be empty. An inbox that is not in the set is ignored. In a
+	// conversation with fan-out, removing a participant's inbox is refused: remove the participant instead.
 	Remove []string `protobuf:"bytes,4,rep,name=remove,proto3" json:"remove,omitempty"`
-	// If given, the call fails with RECIPIENTS_CONFLICT unless it is the version of the set.
-	// 0 asks for one that was never set.
+	// expected_version makes the call fail with RECIPIENTS_CONFLICT unless the set has this version. 0 matches a set that
+	// was never written. Without it, the change is unconditional.
 	ExpectedVersion *uint64 `protobuf:"varint,5,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
@@ -6837,9 +7205,11 @@ func (x *SetRecipientsRequest) GetExpectedVersion() uint64 {
 
 type SetRecipientsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Counts the changes of the set. A call that changes nothing leaves it.
-	Version       uint64 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	Count         uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// version is the version of the set after the call. It starts at 1, and rises only when the set changes.
+	Version uint64 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	// count is the number of inboxes in the set after the call.
+	Count uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// position is an opaque log position. A session read at this position sees this change.
 	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6897,12 +7267,15 @@ func (x *SetRecipientsResponse) GetPosition() []byte {
 }
 
 type ListRecipientsRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// At most 1,000; 0 is 100.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline whose recipient set to list. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// page_size is the largest number of inboxes in the page. The default is 100, and the maximum is 1,000.
 	PageSize uint32 `protobuf:"varint,2,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// next_page_token of the page before.
-	PageToken     string       `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+	// Without it, the call returns the first page.
+	PageToken string `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency   *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6967,15 +7340,20 @@ func (x *ListRecipientsRequest) GetConsistency() *Consistency {
 }
 
 type ListRecipientsResponse struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Inboxes []string               `protobuf:"bytes,1,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
-	// Of the set as this page shows it; 0 if it was never set. If it changes from page to
-	// page, the pages are of different sets.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// inboxes holds the ids of this page's inboxes, in byte order. It is empty if the set is empty.
+	Inboxes []string `protobuf:"bytes,1,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// version is the version of the set when this page was read, or 0 if the set was never written. If it differs between
+	// pages, the set changed during the listing.
 	Version uint64 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
-	Count   uint64 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
-	// Empty on the last page.
+	// count is the number of inboxes in the whole set.
+	Count uint64 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
+	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,4,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	Position      []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex  uint64 `protobuf:"varint,6,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7053,14 +7431,19 @@ func (x *ListRecipientsResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
-// Participant is a user in a conversation.
+// Participant records one user's membership in one conversation.
 type Participant struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	User     string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	Role     ParticipantRole        `protobuf:"varint,3,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
-	// The first SeqId that the user may see. To the user, the timeline looks as if it was trimmed there.
-	FirstSeqId    uint64                 `protobuf:"varint,4,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the conversation.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// user is the name of the user.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// role says what the user may do. It is unspecified only in a Change that reports a removal.
+	Role ParticipantRole `protobuf:"varint,3,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
+	// first_seq_id is the first SeqId that the user may see. To the user, the timeline looks as if all earlier entries
+	// were trimmed.
+	FirstSeqId uint64 `protobuf:"varint,4,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
+	// joined_at is the time at which the user joined. It is absent in the change feed.
 	JoinedAt      *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=joined_at,json=joinedAt,proto3" json:"joined_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7131,26 +7514,42 @@ func (x *Participant) GetJoinedAt() *timestamppb.Timestamp {
 	return nil
 }
 
-// Conversation describes the participants of a timeline as a whole.
+// Conversation holds the settings of a timeline with participants, and the number of its participants. SetParticipants
+// changes both.
 type Conversation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Counts the changes. A call that changes nothing leaves it. It is 0 before the first one.
-	Version              uint64 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
-	Count                uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
-	FanOut               bool   `protobuf:"varint,3,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
-	PrivateReadMarks     bool   `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
-	AlwaysFanOut         bool   `protobuf:"varint,5,opt,name=always_fan_out,json=alwaysFanOut,proto3" json:"always_fan_out,omitempty"`
-	ReadersReact         bool   `protobuf:"varint,6,opt,name=readers_react,json=readersReact,proto3" json:"readers_react,omitempty"`
-	ModeratorsMentionAll bool   `protobuf:"varint,7,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3" json:"moderators_mention_all,omitempty"`
-	CollapsedThreads     bool   `protobuf:"varint,8,opt,name=collapsed_threads,json=collapsedThreads,proto3" json:"collapsed_threads,omitempty"`
-	Direct               bool   `protobuf:"varint,9,opt,name=direct,proto3" json:"direct,omitempty"`
-	PrivateDeletions     bool   `protobuf:"varint,10,opt,name=private_deletions,json=privateDeletions,proto3" json:"private_deletions,omitempty"`
-	QuietReactions       bool   `protobuf:"varint,11,opt,name=quiet_reactions,json=quietReactions,proto3" json:"quiet_reactions,omitempty"`
-	// Absent if there are none.
+	// version rises with each call that changes the participants or the settings. It is 0 before the first such call.
+	Version uint64 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`
+	// count is the number of participants.
+	Count uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// fan_out is true if the participants' inboxes are in the recipient set. If it is false, the conversation is a
+	// channel, whose participants read the timeline itself.
+	FanOut bool `protobuf:"varint,3,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
+	// private_read_marks is true if participants cannot see each other's cursors.
+	PrivateReadMarks bool `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
+	// always_fan_out is true if every append goes to the recipient set, even one that does not ask for fan-out.
+	AlwaysFanOut bool `protobuf:"varint,5,opt,name=always_fan_out,json=alwaysFanOut,proto3" json:"always_fan_out,omitempty"`
+	// readers_react is true if participants with the role reader may give reactions.
+	ReadersReact bool `protobuf:"varint,6,opt,name=readers_react,json=readersReact,proto3" json:"readers_react,omitempty"`
+	// moderators_mention_all is true if only moderators, among the participants, may use the tag @all.
+	ModeratorsMentionAll bool `protobuf:"varint,7,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3" json:"moderators_mention_all,omitempty"`
+	// collapsed_threads is true if a reply counts as unread and notifies only for the followers of its thread; see
+	// docs/reference/tags.md.
+	CollapsedThreads bool `protobuf:"varint,8,opt,name=collapsed_threads,json=collapsedThreads,proto3" json:"collapsed_threads,omitempty"`
+	// direct is true for a one-to-one chat. It has at most two participants, and refuses the messages of a participant
+	// whom the other has blocked.
+	Direct bool `protobuf:"varint,9,opt,name=direct,proto3" json:"direct,omitempty"`
+	// private_deletions is true if other participants cannot see that a user has cleared or hidden the conversation.
+	PrivateDeletions bool `protobuf:"varint,10,opt,name=private_deletions,json=privateDeletions,proto3" json:"private_deletions,omitempty"`
+	// quiet_reactions is true if a reaction goes only to the inboxes of its sender and of the author of the message that
+	// it reacts to.
+	QuietReactions bool `protobuf:"varint,11,opt,name=quiet_reactions,json=quietReactions,proto3" json:"quiet_reactions,omitempty"`
+	// reaction_limits restricts new reactions. It is absent if the conversation sets no limits.
 	ReactionLimits *ReactionLimits `protobuf:"bytes,12,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
-	ChannelAbove   uint32          `protobuf:"varint,13,opt,name=channel_above,json=channelAbove,proto3" json:"channel_above,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// channel_above is the number of participants above which a join turns fan-out off. It is 0 if joins never do so.
+	ChannelAbove  uint32 `protobuf:"varint,13,opt,name=channel_above,json=channelAbove,proto3" json:"channel_above,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
@@ -7274,12 +7673,14 @@ func (x *Conversation) GetChannelAbove() uint32 {
 	return 0
 }
 
-// ReactionLimits hold for new reactions. One that was given earlier stays, and can be taken back.
+// ReactionLimits restricts the new reactions in a conversation. An earlier reaction stays, and can still be removed.
 type ReactionLimits struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Up to 32 allowed keys. Without any, all keys are allowed.
+	// keys lists up to 32 allowed reaction keys, such as emoji, of 1 to 64 bytes each. If it is empty, all keys are
+	// allowed.
 	Keys []string `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
-	// How many reactions one user may have on one message, up to 32. 0 sets no limit.
+	// per_user is the number of reactions that one user may have on one message, up to 32. With 0, there is no limit per
+	// user.
 	PerUser       uint32 `protobuf:"varint,2,opt,name=per_user,json=perUser,proto3" json:"per_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7329,18 +7730,19 @@ func (x *ReactionLimits) GetPerUser() uint32 {
 	return 0
 }
 
-// Join adds a participant, or changes one.
+// Join adds a participant to a conversation, or changes an existing participant.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A principal without "/".
+	// user is the name of the user: 1 to 255 bytes, without "/" or "#". It is required.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// If not given, a participant keeps its role, and a new one is a writer.
+	// role sets what the user may do. Without it, an existing participant keeps its role, and a new one becomes a writer.
 	Role ParticipantRole `protobuf:"varint,2,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
-	// The first SeqId that the user may see: 1 for the whole history, or 0 for what follows the join.
-	// A participant never loses history that it has.
+	// first_seq_id is the first SeqId that the user may see, at most the timeline's last SeqId plus 1. With 1, the user
+	// sees the whole history. With 0, a new participant sees only what follows the join. For an existing participant,
+	// only a lower SeqId has an effect.
 	FirstSeqId uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	// Sets the read mark of a new participant to the last message before the join, so its history is
-	// not unread.
+	// mark_read sets a new participant's read mark to the last message before the join. Without it, the history that the
+	// user may see counts as unread.
 	MarkRead      bool `protobuf:"varint,4,opt,name=mark_read,json=markRead,proto3" json:"mark_read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7406,49 +7808,71 @@ func (x *Join) GetMarkRead() bool {
 
 type SetParticipantsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// It is created if it does not exist, unless the call only removes. It must not begin with "inbox/".
+	// timeline is the id of the conversation. It is required, and must not begin with "inbox/". The call creates the
+	// timeline if it does not exist, unless the call only removes users.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Up to 1,000 users together, each once. One that is there already, or not, is no error.
-	Add    []*Join  `protobuf:"bytes,2,rep,name=add,proto3" json:"add,omitempty"`
+	// add lists the users to add or change, and may be empty. A user who is already a participant is no error. One call
+	// takes up to 1,000 distinct users in add and remove together.
+	Add []*Join `protobuf:"bytes,2,rep,name=add,proto3" json:"add,omitempty"`
+	// remove lists the users to remove, and may be empty. A user who is not a participant is no error. A removal also
+	// deletes the user's cursors, and takes the user's inbox out of the recipient set.
 	Remove []string `protobuf:"bytes,3,rep,name=remove,proto3" json:"remove,omitempty"`
-	// With fan-out, which is the default, the inbox of each of up to 10,000 participants is in the
-	// recipient set. Without it there may be 1,000,000, who read the timeline itself.
-	// Turning it on also turns always_fan_out on, unless the request names that.
+	// fan_out keeps each participant's inbox in the recipient set, for up to 10,000 participants. If it is false, the
+	// conversation is a channel of up to 1,000,000 participants, who read the timeline itself. Turning it on also turns
+	// always_fan_out on, unless the request sets that field. Without it, the setting stays as it is, and a new
+	// conversation has it on.
 	FanOut *bool `protobuf:"varint,4,opt,name=fan_out,json=fanOut,proto3,oneof" json:"fan_out,omitempty"`
-	// Hides the cursors of each participant from the others.
+	// private_read_marks hides each participant's cursors from the other participants. Without it, the setting stays as
+	// it is, and a new conversation has it off.
 	PrivateReadMarks *bool `protobuf:"varint,5,opt,name=private_read_marks,json=privateReadMarks,proto3,oneof" json:"private_read_marks,omitempty"`
-	// If given, the call fails with RECIPIENTS_CONFLICT unless it is the version of the conversation.
+	// expected_version makes the call fail with RECIPIENTS_CONFLICT unless the conversation has this version. Without it,
+	// the change is unconditional.
 	ExpectedVersion *uint64 `protobuf:"varint,6,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
-	// Appended in the same log entry, for the participants after the change. It has no timeline of its
-	// own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
+	// message is appended atomically with the change, and goes to those who are participants afterwards. Its timeline
+	// must be empty or that of the request, and it must have neither fan_out nor advance_sender_cursor. If the message is
+	// a duplicate, the whole call counts as a retry and changes nothing. Without it, the call appends nothing to the
+	// conversation.
 	Message *AppendRequest `protobuf:"bytes,7,opt,name=message,proto3" json:"message,omitempty"`
-	// Every append goes to the recipient set, whether or not it asks for that. That is the default. It needs
-	// fan-out.
+	// always_fan_out delivers every append to the recipient set, even one that does not ask for fan-out. It needs fan_out
+	// to reach the participants, and is refused in a channel whose channel_above is 0. Without it, the setting stays as
+	// it is, and a new conversation with fan-out has it on.
 	AlwaysFanOut *bool `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
-	// Lets participants with the role reader give reactions.
+	// readers_react lets participants with the role reader give reactions. Without it, the setting stays as it is. A new
+	// conversation has it on, unless it is created without fan-out and without messenger.
 	ReadersReact *bool `protobuf:"varint,9,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
-	// Refuses the tag @all from participants who are no moderators.
+	// moderators_mention_all refuses the tag @all from participants who are not moderators. Without it, the setting stays
+	// as it is, and a new conversation has it off.
 	ModeratorsMentionAll *bool `protobuf:"varint,10,opt,name=moderators_mention_all,json=moderatorsMentionAll,proto3,oneof" json:"moderators_mention_all,omitempty"`
-	// Replies count and notify only for the followers of their thread, until those read the thread.
+	// collapsed_threads makes a reply count as unread and notify only for the followers of its thread, until they read
+	// that thread; see docs/reference/tags.md. Without it, the setting stays as it is, and a new conversation has it on.
 	CollapsedThreads *bool `protobuf:"varint,11,opt,name=collapsed_threads,json=collapsedThreads,proto3,oneof" json:"collapsed_threads,omitempty"`
-	// The conversation has at most two participants, and one who blocks the other gets nothing more from it.
+	// direct makes the conversation a one-to-one chat. It then has at most two participants, and refuses the messages of
+	// a participant whom the other has blocked. Without it, the setting stays as it is, and a new conversation has it
+	// off.
 	Direct *bool `protobuf:"varint,12,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
-	// Other participants do not learn that a user has cleared or hidden the conversation.
+	// private_deletions hides from other participants that a user has cleared or hidden the conversation. Without it, the
+	// setting stays as it is, and a new conversation has it on.
 	PrivateDeletions *bool `protobuf:"varint,13,opt,name=private_deletions,json=privateDeletions,proto3,oneof" json:"private_deletions,omitempty"`
-	// Gives an older conversation the settings that a new one has, unless this request sets them otherwise:
-	// collapsed_threads, private_deletions, readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they
-	// are set already, it also allows each user 8 reactions on a message, and sets channel_above to 10,000. A
-	// conversation that is created without fan-out and without this field has readers_react off.
+	// messenger applies the defaults of a new conversation to an existing one, except for the settings that this request
+	// names. It turns on collapsed_threads, private_deletions, readers_react, quiet_reactions and, with fan-out,
+	// always_fan_out. Unless they are already set, it also sets reaction_limits.per_user to 8 and channel_above to
+	// 10,000. Without it, an existing conversation keeps its settings.
 	Messenger bool `protobuf:"varint,14,opt,name=messenger,proto3" json:"messenger,omitempty"`
-	// The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
-	// blocked that user, or the caller.
+	// added_by names the user on whose behalf a backend adds participants. The call fails with PERMISSION_DENIED if a new
+	// participant has blocked that user or the caller. Without it, only blocks of the caller count.
 	AddedBy string `protobuf:"bytes,15,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`
-	// A reaction goes only to the inboxes of its sender and of its target's author, and changes no dialog.
+	// quiet_reactions delivers a reaction only to the inboxes of its sender and of the author of the message that it
+	// reacts to. Such a reaction changes no dialog. Without it, the setting stays as it is, and a new conversation has it
+	// on.
 	QuietReactions *bool `protobuf:"varint,16,opt,name=quiet_reactions,json=quietReactions,proto3,oneof" json:"quiet_reactions,omitempty"`
-	// Changes the limits that it has, and keeps the other. If it is empty, it removes both. With the metadata
-	// "tidemark-edit: whole", it replaces both.
+	// reaction_limits sets the allowed reaction keys, the number of reactions per user, or both. A value with only one
+	// limit keeps the other, unless the call has the metadata "tidemark-edit: whole". An empty value removes both limits.
+	// Without it, the limits stay as they are, and a new conversation allows any key and 8 reactions per user on a
+	// message.
 	ReactionLimits *ReactionLimits `protobuf:"bytes,17,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
-	// A join that brings more participants than this turns fan-out off. It is at most 10,000, and 0 means never.
+	// channel_above turns fan-out off when a join takes the number of participants above this value, which is at most
+	// 10,000. With 0, a join to a full conversation fails instead. Without it, the setting stays as it is, and a new
+	// conversation has 10,000.
 	ChannelAbove  *uint32 `protobuf:"varint,18,opt,name=channel_above,json=channelAbove,proto3,oneof" json:"channel_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7612,11 +8036,13 @@ func (x *SetParticipantsRequest) GetChannelAbove() uint32 {
 
 type SetParticipantsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Absent for a user who removes itself.
+	// conversation holds the version, size and settings after the call. It is absent if the caller has only removed
+	// itself and lacks the verb recipients.
 	Conversation *Conversation `protobuf:"bytes,1,opt,name=conversation,proto3" json:"conversation,omitempty"`
-	// Only if the request has a message.
-	Message       *AppendResponse `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
-	Position      []byte          `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	// message is the result of appending the request's message. It is absent if the request has none.
+	Message *AppendResponse `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	// position is an opaque log position. A session read at this position sees this change.
+	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7674,17 +8100,22 @@ func (x *SetParticipantsResponse) GetPosition() []byte {
 
 type ListParticipantsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
+	// One of the two is required.
+	//
 	// Types that are valid to be assigned to By:
 	//
 	//	*ListParticipantsRequest_Timeline
 	//	*ListParticipantsRequest_User
 	By isListParticipantsRequest_By `protobuf_oneof:"by"`
-	// At most 1,000; 0 is 100.
+	// page_size is the largest number of records in the page. The default is 100, and the maximum is 1,000.
 	PageSize uint32 `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// next_page_token of the page before.
-	PageToken   string       `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+	// Without it, the call returns the first page.
+	PageToken string `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// Only with timeline: lists its kept deletions in place of its participants. It needs the verb ack-any.
+	// kept_deletions lists what former participants have cleared or hidden of the conversation, in place of its
+	// participants. It requires timeline and the verb ack-any. Without it, the call lists participants.
 	KeptDeletions bool `protobuf:"varint,6,opt,name=kept_deletions,json=keptDeletions,proto3" json:"kept_deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7778,12 +8209,12 @@ type isListParticipantsRequest_By interface {
 }
 
 type ListParticipantsRequest_Timeline struct {
-	// Its participants, in byte order of the users.
+	// timeline lists the participants of this conversation, in byte order of their names.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3,oneof"`
 }
 
 type ListParticipantsRequest_User struct {
-	// Its participations, in byte order of the timelines.
+	// user lists this user's records in all conversations that the caller may see, in byte order of the timeline ids.
 	User string `protobuf:"bytes,2,opt,name=user,proto3,oneof"`
 }
 
@@ -7792,17 +8223,24 @@ func (*ListParticipantsRequest_Timeline) isListParticipantsRequest_By() {}
 func (*ListParticipantsRequest_User) isListParticipantsRequest_By() {}
 
 type ListParticipantsResponse struct {
-	state        protoimpl.MessageState `protogen:"open.v1"`
-	Participants []*Participant         `protobuf:"bytes,1,rep,name=participants,proto3" json:"participants,omitempty"`
-	// Only with timeline. If its version changes from page to page, the pages are of different sets.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// participants holds this page's records. It is empty if the request has kept_deletions.
+	Participants []*Participant `protobuf:"bytes,1,rep,name=participants,proto3" json:"participants,omitempty"`
+	// conversation holds the conversation's version, size and settings. If the version differs between pages, the
+	// conversation changed during the listing. It is absent if the request has user or kept_deletions.
 	Conversation *Conversation `protobuf:"bytes,2,opt,name=conversation,proto3" json:"conversation,omitempty"`
-	// Empty on the last page.
+	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	Position      []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// Only with timeline: the version of its recipient set, which an append reports too.
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// recipients_version is the version of the timeline's recipient set, as AppendResponse also reports it. It is 0 if
+	// the set was never written, or if the request has user or kept_deletions.
 	RecipientsVersion uint64 `protobuf:"varint,6,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
-	// Only if the request asks for them, in no stated order. A page may be empty although more follow.
+	// kept_deletions holds this page's records, in no particular order, if the request has kept_deletions. A page can be
+	// empty although more pages follow.
 	KeptDeletions []*KeptDeletion `protobuf:"bytes,7,rep,name=kept_deletions,json=keptDeletions,proto3" json:"kept_deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7887,13 +8325,19 @@ func (x *ListParticipantsResponse) GetKeptDeletions() []*KeptDeletion {
 	return nil
 }
 
-// KeptDeletion is what a user has deleted of a conversation that it has left. It holds when the user joins again.
+// KeptDeletion records what a former participant has cleared or hidden of a conversation. It applies again if the user
+// rejoins.
 type KeptDeletion struct {
-	state             protoimpl.MessageState `protogen:"open.v1"`
-	User              string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	FloorSeqId        uint64                 `protobuf:"varint,2,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	HiddenBeforeSeqId uint64                 `protobuf:"varint,3,opt,name=hidden_before_seq_id,json=hiddenBeforeSeqId,proto3" json:"hidden_before_seq_id,omitempty"`
-	// One more than the last SeqId at the user's latest removal.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// user is the name of the former participant.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// floor_seq_id is the user's floor: the user has cleared the entries before this SeqId. It is 0 if the user has
+	// cleared nothing.
+	FloorSeqId uint64 `protobuf:"varint,2,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
+	// hidden_before_seq_id is the highest DialogUpdate.hide_before_seq_id that the user has given, or 0 if the user has
+	// never hidden the conversation.
+	HiddenBeforeSeqId uint64 `protobuf:"varint,3,opt,name=hidden_before_seq_id,json=hiddenBeforeSeqId,proto3" json:"hidden_before_seq_id,omitempty"`
+	// removed_before_seq_id is the timeline's last SeqId at the user's latest removal, plus 1.
 	RemovedBeforeSeqId uint64 `protobuf:"varint,4,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
@@ -7959,8 +8403,10 @@ func (x *KeptDeletion) GetRemovedBeforeSeqId() uint64 {
 
 type FindUserRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// next_page_token of the step before.
+	// user is the name of the user to search for. It is required.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// page_token continues the search: give the next_page_token of the previous response. Without it, the search starts
+	// from the beginning.
 	PageToken     string `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8012,13 +8458,17 @@ func (x *FindUserRequest) GetPageToken() string {
 
 type FindUserResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// There may be none although more follow. A timeline may come in several steps.
+	// traces holds what this step has found. It can be empty although more steps follow, and one timeline can appear in
+	// several steps.
 	Traces []*UserTrace `protobuf:"bytes,1,rep,name=traces,proto3" json:"traces,omitempty"`
-	// Empty after the last step.
+	// next_page_token is the opaque page_token of the next step. It is empty after the last step.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	// How many timelines were searched so far, and how many there are.
-	Searched      uint64 `protobuf:"varint,3,opt,name=searched,proto3" json:"searched,omitempty"`
-	Total         uint64 `protobuf:"varint,4,opt,name=total,proto3" json:"total,omitempty"`
+	// searched is the number of timelines that the search has covered so far.
+	Searched uint64 `protobuf:"varint,3,opt,name=searched,proto3" json:"searched,omitempty"`
+	// total is the number of timelines to search.
+	Total uint64 `protobuf:"varint,4,opt,name=total,proto3" json:"total,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
 	Position      []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8089,15 +8539,17 @@ func (x *FindUserResponse) GetPosition() []byte {
 	return nil
 }
 
-// UserTrace is what one timeline has of a user.
+// UserTrace lists what one timeline holds of a user.
 type UserTrace struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Messages that the user has sent, and that are not redacted.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_ids lists the SeqIds of the user's messages that are not redacted. It is empty if this step found none.
 	SeqIds []uint64 `protobuf:"varint,2,rep,packed,name=seq_ids,json=seqIds,proto3" json:"seq_ids,omitempty"`
-	// The user and those of its devices that have a cursor.
+	// readers lists the user and those of the user's devices that have a cursor in the timeline. It is empty if this step
+	// found none.
 	Readers []string `protobuf:"bytes,3,rep,name=readers,proto3" json:"readers,omitempty"`
-	// The recipient set has the user's inbox.
+	// recipient is true if the timeline's recipient set contains the user's inbox.
 	Recipient     bool `protobuf:"varint,4,opt,name=recipient,proto3" json:"recipient,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8162,8 +8614,9 @@ func (x *UserTrace) GetRecipient() bool {
 }
 
 type EraseUserRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// user is the name of the user to erase. It is required.
+	User          string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8206,9 +8659,12 @@ func (x *EraseUserRequest) GetUser() string {
 }
 
 type EraseUserResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Erasure       *UserErasure           `protobuf:"bytes,1,opt,name=erasure,proto3" json:"erasure,omitempty"`
-	Position      []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// erasure is the state of the job that the call has started, or to which it has added a pass.
+	Erasure *UserErasure `protobuf:"bytes,1,opt,name=erasure,proto3" json:"erasure,omitempty"`
+	// position is an opaque log position. A session read at this position sees the start of the job, but not necessarily
+	// its effects.
+	Position      []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8258,8 +8714,9 @@ func (x *EraseUserResponse) GetPosition() []byte {
 }
 
 type GetUserErasureRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// user is the name of the user whose erasure to report. It is required.
+	User          string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8303,9 +8760,12 @@ func (x *GetUserErasureRequest) GetUser() string {
 
 type GetUserErasureResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Absent if no job was started, or if it ended more than 30 days ago.
-	Erasure       *UserErasure `protobuf:"bytes,1,opt,name=erasure,proto3" json:"erasure,omitempty"`
-	Position      []byte       `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// erasure is the state of the user's last job. It is absent if no job was started, or if the job ended more than 30
+	// days ago.
+	Erasure *UserErasure `protobuf:"bytes,1,opt,name=erasure,proto3" json:"erasure,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position      []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8354,27 +8814,36 @@ func (x *GetUserErasureResponse) GetPosition() []byte {
 	return nil
 }
 
-// UserErasure is a job that erases a user. Its counts may miss what a leader did just before it failed.
+// UserErasure reports the progress of a job that erases a user. Its counts may miss what a leader did just before it
+// failed.
 type UserErasure struct {
-	state     protoimpl.MessageState `protogen:"open.v1"`
-	State     UserErasureState       `protobuf:"varint,1,opt,name=state,proto3,enum=tidemark.v1.UserErasureState" json:"state,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// state says whether the job has ended, and how.
+	State UserErasureState `protobuf:"varint,1,opt,name=state,proto3,enum=tidemark.v1.UserErasureState" json:"state,omitempty"`
+	// started_at is the time at which the job started.
 	StartedAt *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=started_at,json=startedAt,proto3" json:"started_at,omitempty"`
-	// Absent while it runs.
+	// ended_at is the time at which the job ended. It is absent while the job runs.
 	EndedAt *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`
-	// How many messages were redacted.
+	// messages is the number of messages that the job has redacted.
 	Messages uint64 `protobuf:"varint,4,opt,name=messages,proto3" json:"messages,omitempty"`
-	// How many participations, other cursors and places in other recipient sets were removed.
+	// participations is the number of conversations from which the job has removed the user.
 	Participations uint64 `protobuf:"varint,5,opt,name=participations,proto3" json:"participations,omitempty"`
-	Cursors        uint64 `protobuf:"varint,6,opt,name=cursors,proto3" json:"cursors,omitempty"`
-	RecipientSets  uint64 `protobuf:"varint,7,opt,name=recipient_sets,json=recipientSets,proto3" json:"recipient_sets,omitempty"`
-	// How many inboxes were deleted.
+	// cursors is the number of cursors that the job has deleted, apart from those that went with a participation.
+	Cursors uint64 `protobuf:"varint,6,opt,name=cursors,proto3" json:"cursors,omitempty"`
+	// recipient_sets is the number of recipient sets from which the job has removed the user's inbox, apart from those
+	// that went with a participation.
+	RecipientSets uint64 `protobuf:"varint,7,opt,name=recipient_sets,json=recipientSets,proto3" json:"recipient_sets,omitempty"`
+	// inboxes is the number of the user's inboxes that the job has deleted.
 	Inboxes uint64 `protobuf:"varint,8,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
-	// How many timelines were searched so far, and how many are to be searched.
+	// searched is the number of timelines that the job has searched so far.
 	Searched uint64 `protobuf:"varint,9,opt,name=searched,proto3" json:"searched,omitempty"`
-	Total    uint64 `protobuf:"varint,10,opt,name=total,proto3" json:"total,omitempty"`
-	// The error about the first damaged object of the archive, with the object's name; empty if there was none.
+	// total is the number of timelines that the job has to search.
+	Total uint64 `protobuf:"varint,10,opt,name=total,proto3" json:"total,omitempty"`
+	// damage is the error for the first damaged object that the job met in the archive, with the object's name. It is
+	// empty if there was none.
 	Damage string `protobuf:"bytes,11,opt,name=damage,proto3" json:"damage,omitempty"`
-	// Why the last attempt failed, such as an archive that does not answer; otherwise empty.
+	// outage says why the job's last attempt failed, for example because the archive did not answer. It is empty if that
+	// attempt did not fail.
 	Outage        string `protobuf:"bytes,12,opt,name=outage,proto3" json:"outage,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8495,11 +8964,16 @@ func (x *UserErasure) GetOutage() string {
 }
 
 type UpdateTimelineRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Attributes with their new values; all of a timeline together have at most 4 KiB.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to change or create: 1 to 320 bytes of UTF-8 without control characters. It is
+	// required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// set adds or overwrites these attributes, and may be empty. Other attributes stay, and all together may have at most
+	// 4 KiB of keys and values. The keys tidemark.timer and tidemark.lifetime make messages expire, and changing them
+	// needs the verb trim; see docs/reference/tags.md.
 	Set map[string]string `protobuf:"bytes,2,rep,name=set,proto3" json:"set,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Keys to remove, none of set.
+	// remove lists the distinct keys of the attributes to remove, and may be empty. A key must not also be in set. A key
+	// that the timeline lacks is ignored.
 	Remove        []string `protobuf:"bytes,3,rep,name=remove,proto3" json:"remove,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8557,9 +9031,11 @@ func (x *UpdateTimelineRequest) GetRemove() []string {
 }
 
 type UpdateTimelineResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Timeline      *Timeline              `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Position      []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline summarizes the timeline after the call, with all its attributes.
+	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// position is an opaque log position. A session read at this position sees this change.
+	Position      []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8609,22 +9085,27 @@ func (x *UpdateTimelineResponse) GetPosition() []byte {
 }
 
 type ExplainRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Either of the two names the message.
-	SeqId     uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline that holds the message. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_id selects the message by its SeqId. Exactly one of seq_id and message_id is required.
+	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// message_id selects the message by its id. Exactly one of seq_id and message_id is required.
 	MessageId string `protobuf:"bytes,3,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// How many inboxes, and how many cursors, are listed at most: up to 10,000, and 1,000 if it
-	// is 0. All are counted.
+	// max_items is the largest number of inboxes, and of cursors, to list. The default is 1,000, and the maximum is
+	// 10,000. The counts in the response always cover all of them.
 	MaxItems uint32 `protobuf:"varint,4,opt,name=max_items,json=maxItems,proto3" json:"max_items,omitempty"`
-	// Of the whole answer, of which only the two lists are cut. At most 4 MiB; 0 is 2 MiB.
+	// max_bytes limits the encoded size of the response, by shortening its lists. The default is 2 MiB, and the maximum
+	// is 4 MiB.
 	MaxBytes uint32 `protobuf:"varint,5,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	// As in ReadRequest.
+	// without_content leaves out the message's payload and attributes, and sets all digests and content hashes to zeros.
+	// The verb inspect then suffices. Without it, the message comes with its content.
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// Leaves out replicas and pushed_to, for which the node asks other servers and may wait.
+	// without_replicas leaves replicas and pushed_to empty. Without it, the node asks the other nodes and the gateways,
+	// and may have to wait for them.
 	WithoutReplicas bool `protobuf:"varint,7,opt,name=without_replicas,json=withoutReplicas,proto3" json:"without_replicas,omitempty"`
-	// Also says why this user has or lacks the message. A caller that sees the conversation as a participant may name
-	// only itself.
+	// user also asks why this user has or lacks the message. A caller that sees the conversation only as a participant
+	// may name only itself. Without it, the response has no user.
 	User          string `protobuf:"bytes,8,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8718,33 +9199,43 @@ func (x *ExplainRequest) GetUser() string {
 
 type ExplainResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// With its source, if it is an entry of an inbox, and its revision.
+	// message is the requested entry, with its source and revision if it has them.
 	Message *Message `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	// The log entry that appended it; 0 if that is not known: the change feed, which says so,
-	// does not go back to it, or does not list it because it is an entry of an inbox.
+	// log_index is the index of the Raft log entry that appended the message. It is 0 if that is unknown: the change feed
+	// no longer reaches back to the message, or the message is an inbox entry.
 	LogIndex uint64 `protobuf:"varint,2,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
-	// The inboxes that it was delivered to. It is 0 for a message that was stored without a record of them.
-	InboxCount uint64        `protobuf:"varint,3,opt,name=inbox_count,json=inboxCount,proto3" json:"inbox_count,omitempty"`
-	Inboxes    []*InboxEntry `protobuf:"bytes,4,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
-	// All cursors of the timeline, and those whose delivered and read marks are at the message
-	// or past it. In a conversation they count each user once, and no user whose from_seq_id is after the message.
-	CursorCount    uint64 `protobuf:"varint,5,opt,name=cursor_count,json=cursorCount,proto3" json:"cursor_count,omitempty"`
+	// inbox_count is the number of inboxes that the message was delivered to. It is also 0 for a message that was stored
+	// without a record of its deliveries.
+	InboxCount uint64 `protobuf:"varint,3,opt,name=inbox_count,json=inboxCount,proto3" json:"inbox_count,omitempty"`
+	// inboxes lists the inbox entries that refer to the message, in the inboxes that the caller may read, up to
+	// max_items.
+	Inboxes []*InboxEntry `protobuf:"bytes,4,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// cursor_count is the number of cursors in the timeline. In a conversation, it counts each user once, and leaves out
+	// the users whose Cursor.from_seq_id is after the message.
+	CursorCount uint64 `protobuf:"varint,5,opt,name=cursor_count,json=cursorCount,proto3" json:"cursor_count,omitempty"`
+	// delivered_count is the number of cursors whose delivered mark has reached the message. In a conversation, it counts
+	// each user once, and leaves out the users whose Cursor.from_seq_id is after the message.
 	DeliveredCount uint64 `protobuf:"varint,6,opt,name=delivered_count,json=deliveredCount,proto3" json:"delivered_count,omitempty"`
-	ReadCount      uint64 `protobuf:"varint,7,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`
-	// Those counted by delivered_count, in byte order of the readers.
+	// read_count is the number of cursors whose read mark has reached the message. In a conversation, it counts each user
+	// once, and leaves out the users whose Cursor.from_seq_id is after the message.
+	ReadCount uint64 `protobuf:"varint,7,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`
+	// cursors lists the cursors that delivered_count counts, in byte order of their readers, up to max_items.
 	Cursors []*Cursor `protobuf:"bytes,8,rep,name=cursors,proto3" json:"cursors,omitempty"`
-	// Every member of the cluster, as it answered just now.
+	// replicas says for each member of the cluster whether it has the message now. It is empty with without_replicas.
 	Replicas []*Replica `protobuf:"bytes,9,rep,name=replicas,proto3" json:"replicas,omitempty"`
-	Position []byte     `protobuf:"bytes,10,opt,name=position,proto3" json:"position,omitempty"`
-	// The log index that the answering node had applied.
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,10,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex uint64 `protobuf:"varint,11,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// inboxes or cursors has fewer than inbox_count or delivered_count says, because max_items or
-	// max_bytes did not allow more.
+	// truncated is true if inboxes has fewer items than inbox_count, or cursors fewer than delivered_count. The cause is
+	// max_items, max_bytes, or inboxes that the caller may not read.
 	Truncated bool `protobuf:"varint,12,opt,name=truncated,proto3" json:"truncated,omitempty"`
-	// Sessions that are still open, and to which a gateway has pushed the message or its entry in one of the listed
-	// inboxes. It is empty if the caller lacks the verb audit, and has only those that gateways name in time.
+	// pushed_to lists the open sessions to which a gateway has pushed the message, or its entry in one of the listed
+	// inboxes. It covers only the gateways that answer in time. It is empty with without_replicas, and if the caller
+	// lacks the verb audit.
 	PushedTo []*Session `protobuf:"bytes,13,rep,name=pushed_to,json=pushedTo,proto3" json:"pushed_to,omitempty"`
-	// Only if the request names a user.
+	// user says why the request's user has or lacks the message. It is absent if the request names no user.
 	User          *ExplainedUser `protobuf:"bytes,14,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8881,10 +9372,12 @@ func (x *ExplainResponse) GetUser() *ExplainedUser {
 // ExplainedUser says why one user has or lacks a message.
 type ExplainedUser struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Reach Reach                  `protobuf:"varint,1,opt,name=reach,proto3,enum=tidemark.v1.Reach" json:"reach,omitempty"`
-	// The first SeqId that the user may see, or 0 if the user is no participant.
+	// reach says how far the message has come on its way to the user.
+	Reach Reach `protobuf:"varint,1,opt,name=reach,proto3,enum=tidemark.v1.Reach" json:"reach,omitempty"`
+	// first_seq_id is the first SeqId that the user may see, or 0 if the user is not a participant.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	// The message's entry in the user's inbox, if there is one and the caller may read that inbox.
+	// inbox is the message's entry in the user's inbox. It is absent if there is none, or if the caller may not read that
+	// inbox.
 	Inbox         *InboxEntry `protobuf:"bytes,3,opt,name=inbox,proto3" json:"inbox,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8941,20 +9434,29 @@ func (x *ExplainedUser) GetInbox() *InboxEntry {
 	return nil
 }
 
+// Session describes one open connection of a device to a gateway.
 type Session struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	User    string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Device  string                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
-	Gateway string                 `protobuf:"bytes,3,opt,name=gateway,proto3" json:"gateway,omitempty"`
-	// "websocket" or "events".
-	Transport  string `protobuf:"bytes,4,opt,name=transport,proto3" json:"transport,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// user is the name of the connected user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// device is the name of the user's device.
+	Device string `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
+	// gateway is the name of the gateway that holds the connection.
+	Gateway string `protobuf:"bytes,3,opt,name=gateway,proto3" json:"gateway,omitempty"`
+	// transport is "websocket", or "events" for server-sent events over HTTP.
+	Transport string `protobuf:"bytes,4,opt,name=transport,proto3" json:"transport,omitempty"`
+	// app_version is the version that the app has reported. It is empty if the app has reported none.
 	AppVersion string `protobuf:"bytes,5,opt,name=app_version,json=appVersion,proto3" json:"app_version,omitempty"`
-	AgeMillis  uint64 `protobuf:"varint,6,opt,name=age_millis,json=ageMillis,proto3" json:"age_millis,omitempty"`
-	// What waits for the device. From 256 KiB on it is slow, and gets heads in place of messages.
+	// age_millis is the time since the session began, in milliseconds.
+	AgeMillis uint64 `protobuf:"varint,6,opt,name=age_millis,json=ageMillis,proto3" json:"age_millis,omitempty"`
+	// unsent_bytes is the amount of data that waits to be sent to the device. From 256 KiB on, the session counts as
+	// slow.
 	UnsentBytes uint64 `protobuf:"varint,7,opt,name=unsent_bytes,json=unsentBytes,proto3" json:"unsent_bytes,omitempty"`
-	// Those of the request's timelines, or else the first 16.
+	// subscriptions lists up to 16 of the session's subscriptions, each with what was pushed. If the request names
+	// timelines, it lists only subscriptions to those.
 	Subscriptions []*Pushed `protobuf:"bytes,8,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`
-	// It gets heads in place of messages now.
+	// slow is true if the device does not keep up. The gateway then sends only notices of each timeline's newest SeqId,
+	// in place of messages.
 	Slow          bool `protobuf:"varint,9,opt,name=slow,proto3" json:"slow,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9053,13 +9555,16 @@ func (x *Session) GetSlow() bool {
 	return false
 }
 
-// Pushed says that the messages after after_seq_id and up to last_seq_id were passed to a session's connection, or
-// are among its unsent bytes.
+// Pushed is the range of a timeline's entries that a gateway has written to a session's connection, or has queued for
+// it.
 type Pushed struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Timeline      string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	AfterSeqId    uint64                 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
-	LastSeqId     uint64                 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the subscribed timeline.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// after_seq_id is the SeqId after which the range starts, exclusive.
+	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
+	// last_seq_id is the SeqId at which the range ends, inclusive. The range is empty unless it is above after_seq_id.
+	LastSeqId     uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9115,12 +9620,14 @@ func (x *Pushed) GetLastSeqId() uint64 {
 	return 0
 }
 
-// InboxEntry is the entry of an inbox that refers to a message.
+// InboxEntry identifies the entry of an inbox that refers to a message.
 type InboxEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Inbox string                 `protobuf:"bytes,1,opt,name=inbox,proto3" json:"inbox,omitempty"`
-	SeqId uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// The entry was trimmed, or the inbox deleted.
+	// inbox is the id of the inbox.
+	Inbox string `protobuf:"bytes,1,opt,name=inbox,proto3" json:"inbox,omitempty"`
+	// seq_id is the SeqId of the entry in the inbox.
+	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// gone is true if the entry was trimmed, or the inbox was deleted.
 	Gone          bool `protobuf:"varint,3,opt,name=gone,proto3" json:"gone,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9177,16 +9684,20 @@ func (x *InboxEntry) GetGone() bool {
 	return false
 }
 
-// Replica says whether a member has a message.
+// Replica says whether one member of the cluster has a message.
 type Replica struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	NodeId        string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	ClientAddress string                 `protobuf:"bytes,2,opt,name=client_address,json=clientAddress,proto3" json:"client_address,omitempty"`
-	// The member answered; what follows is unset otherwise.
-	Reachable    bool   `protobuf:"varint,3,opt,name=reachable,proto3" json:"reachable,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// node_id is the id of the member.
+	NodeId string `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// client_address is the address at which the member serves clients.
+	ClientAddress string `protobuf:"bytes,2,opt,name=client_address,json=clientAddress,proto3" json:"client_address,omitempty"`
+	// reachable is true if the member answered.
+	Reachable bool `protobuf:"varint,3,opt,name=reachable,proto3" json:"reachable,omitempty"`
+	// applied_index is the index of the last Raft log entry that the member has applied. It is 0 if the member did not
+	// answer.
 	AppliedIndex uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// It has applied the log up to the message for certain. If log_index is not known, this
-	// asks for all that the answering node has applied.
+	// has_message is true if the member has certainly applied the message's log entry. If ExplainResponse.log_index is
+	// unknown, the member must have applied as much as the answering node. It is false if the member did not answer.
 	HasMessage    bool `protobuf:"varint,5,opt,name=has_message,json=hasMessage,proto3" json:"has_message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9258,21 +9769,26 @@ func (x *Replica) GetHasMessage() bool {
 }
 
 type ReviseRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The message to revise: one that was appended to this timeline, not an entry of an inbox
-	// nor a revision entry.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to which the message was appended. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_id selects the message to revise by its SeqId. It must not name an inbox entry or a revision entry. Exactly one
+	// of seq_id and target_message_id is required.
 	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// The call revises the message that has this id. Give either this field or seq_id.
+	// target_message_id selects the message to revise by its id. Exactly one of seq_id and target_message_id is required.
 	TargetMessageId string `protobuf:"bytes,8,opt,name=target_message_id,json=targetMessageId,proto3" json:"target_message_id,omitempty"`
-	// If given, the call fails with REVISION_CONFLICT unless it is the message's revision; 0
-	// asks for a message that was never revised.
+	// expected_revision makes the call fail with REVISION_CONFLICT unless the message has this revision number. 0 matches
+	// a message that was never revised. Without it, the revision is unconditional.
 	ExpectedRevision *uint64 `protobuf:"varint,3,opt,name=expected_revision,json=expectedRevision,proto3,oneof" json:"expected_revision,omitempty"`
-	// The id of the revision, 1 to 255 bytes, which no message of the timeline has. A retry has
-	// the same one.
+	// message_id is the idempotency key of the revision itself, in 1 to 255 bytes. It is required, must differ from all
+	// other ids in the timeline, and must be repeated in a retry.
 	MessageId string `protobuf:"bytes,4,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// Who revises, at most 255 bytes. The message keeps its own sender.
+	// sender names the user, or USER#DEVICE, who makes the revision, in at most 255 bytes. The message keeps its own
+	// sender. Without it, the revision entry has no sender, except that a redaction by the verb moderate can get the
+	// caller's name.
 	Sender string `protobuf:"bytes,5,opt,name=sender,proto3" json:"sender,omitempty"`
+	// One of the two is required.
+	//
 	// Types that are valid to be assigned to Change:
 	//
 	//	*ReviseRequest_Content
@@ -9384,12 +9900,13 @@ type isReviseRequest_Change interface {
 }
 
 type ReviseRequest_Content struct {
+	// content edits the message. Editing a redacted message fails with REDACTED.
 	Content *RevisedContent `protobuf:"bytes,6,opt,name=content,proto3,oneof"`
 }
 
 type ReviseRequest_Redact struct {
-	// Must be true. Takes type, payload and attributes away, for good: also from earlier
-	// revisions. docs/concepts/deletion.md says when they are gone from disks.
+	// redact removes the type, payload and attributes of the message and of all its revisions for good. If set, it must
+	// be true. See docs/concepts/deletion.md for when the content leaves the disks.
 	Redact bool `protobuf:"varint,7,opt,name=redact,proto3,oneof"`
 }
 
@@ -9397,21 +9914,26 @@ func (*ReviseRequest_Content) isReviseRequest_Change() {}
 
 func (*ReviseRequest_Redact) isReviseRequest_Change() {}
 
-// RevisedContent names what an edit changes, which must be something. The message keeps all else but its salt.
+// RevisedContent says what an edit changes, and must name at least one change. The message keeps everything else except
+// its salt, the random attribute tidemark.salt.
 type RevisedContent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 255 bytes. An empty one clears the type.
+	// type replaces the message's type, and has at most 255 bytes. An empty value clears the type. Without this field,
+	// the type stays, unless replace is set.
 	Type *string `protobuf:"bytes,1,opt,name=type,proto3,oneof" json:"type,omitempty"`
-	// At most 256 KiB. An empty one clears the payload.
+	// payload replaces the message's payload, and has at most 256 KiB. An empty value clears the payload. Without this
+	// field, the payload stays, unless replace is set.
 	Payload []byte `protobuf:"bytes,2,opt,name=payload,proto3,oneof" json:"payload,omitempty"`
-	// Attributes with their new values. Afterwards the message has at most 4 KiB, all keys and values together.
-	// An empty tidemark.tags removes the tags.
-	// In a conversation, the cluster adds tidemark.salt if that is missing and has room.
+	// attributes adds or overwrites these attributes, and may be empty. Other attributes stay unless replace is set, and
+	// all together may have at most 4 KiB of keys and values. An empty tidemark.tags removes the tags. In a conversation,
+	// the cluster adds a new tidemark.salt if the edit has none and it fits.
 	Attributes map[string]string `protobuf:"bytes,3,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Keys to remove, none of attributes, and at most 4 KiB together.
+	// remove_attributes lists the keys of the attributes to remove, at most 4 KiB together, and may be empty. A key must
+	// not also be in attributes. It cannot be combined with replace.
 	RemoveAttributes []string `protobuf:"bytes,4,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
-	// The message keeps nothing of its content but its thread. Not with remove_attributes. The metadata
-	// "tidemark-edit: whole" says the same, and nodes of release 0.6 accept it.
+	// replace discards all content that this edit does not give, except for the message's thread. The metadata
+	// "tidemark-edit: whole" has the same effect. It cannot be combined with remove_attributes. Without it, the edit
+	// changes only what it names.
 	Replace       bool `protobuf:"varint,5,opt,name=replace,proto3" json:"replace,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9484,19 +10006,23 @@ func (x *RevisedContent) GetReplace() bool {
 
 type ReviseResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The revision that was made, from 1.
+	// revision is the number of the new revision, starting at 1.
 	Revision uint64 `protobuf:"varint,1,opt,name=revision,proto3" json:"revision,omitempty"`
-	// Of its entry in the timeline.
-	SeqId      uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// seq_id is the SeqId of the revision entry that the call appended, and not of the revised message.
+	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// server_time is the time that the cluster assigned to the revision entry.
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
-	Digest     []byte                 `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The same revision was made before; the fields above are those of the first time. If its entry has been trimmed or
-	// compacted since, only seq_id is known.
+	// digest is the 16-byte hash of the timeline up to and including the revision entry.
+	Digest []byte `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
+	// duplicate is true if the request was a retry and changed nothing. The response then has the revision, seq_id,
+	// server_time and digest of the first call, or only its seq_id if the revision entry has been trimmed or compacted.
 	Duplicate bool `protobuf:"varint,5,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
-	// How many inboxes got a reference to the entry; 0 for a duplicate.
-	Inboxes  uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// inboxes is the number of inboxes that got an entry for the revision. It is 0 for a duplicate.
+	Inboxes uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
+	// position is an opaque log position. A session read at this position sees this revision.
 	Position []byte `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
-	// The version of the conversation, if the timeline has participants.
+	// participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+	// has no participants.
 	ParticipantsVersion *uint64 `protobuf:"varint,8,opt,name=participants_version,json=participantsVersion,proto3,oneof" json:"participants_version,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
@@ -9589,13 +10115,15 @@ func (x *ReviseResponse) GetParticipantsVersion() uint64 {
 }
 
 type TrimRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The first message that stays: at most one more than the last SeqId, which leaves
-	// none. What is gone already is no error.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to trim. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// first_seq_id removes all entries before this SeqId. It must be from 1 to the last SeqId plus 1, which removes
+	// everything. Entries that are already gone are no error. Exactly one of first_seq_id and keep_messages is required.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	// In place of first_seq_id: the newest so many messages stay, with the entries after the
-	// oldest of them.
+	// keep_messages keeps this many of the newest messages and all entries after the oldest of them, and removes the
+	// rest. Silent messages do not count, unless the timeline has no others. With 0, it removes everything. Exactly one
+	// of first_seq_id and keep_messages is required.
 	KeepMessages  *uint64 `protobuf:"varint,3,opt,name=keep_messages,json=keepMessages,proto3,oneof" json:"keep_messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9654,11 +10182,14 @@ func (x *TrimRequest) GetKeepMessages() uint64 {
 
 type TrimResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// One call trims at most 1,000 entries, and fewer if inboxes refer to them, so as to hold
-	// up no appends. As long as first_seq_id is less than what was asked for, ask again.
+	// timeline summarizes the timeline after the call. If its first_seq_id is still below the requested one, repeat the
+	// call.
 	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// How many entries this call took away: 0 if there is nothing left to trim.
-	Trimmed       uint64 `protobuf:"varint,2,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
+	// trimmed is the number of entries that this call removed, or 0 if nothing was left to trim. To avoid delaying
+	// appends, one call removes at most 1,000 entries, and can remove fewer if inboxes refer to them or they are
+	// archived.
+	Trimmed uint64 `protobuf:"varint,2,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
+	// position is an opaque log position. A session read at this position sees this trim.
 	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9715,46 +10246,62 @@ func (x *TrimResponse) GetPosition() []byte {
 	return nil
 }
 
-// Policy says which messages are trimmed. max_age, max_messages and max_bytes are upper limits. acked_by_all, acked_by
-// and keep_at_least protect messages from every limit. Without a limit, what the readers have delivered is trimmed.
-// Counts leave out silent messages, unless a timeline has no others. Revision entries, and entries of inboxes whose
-// message is gone, go with the message before them. Of several policies, only the one with the longest prefix applies.
+// Policy is a retention policy, which says when the cluster trims or archives the messages of some timelines. If
+// several policies match a timeline, only the one with the longest prefix applies.
+//
+// The limits are max_age, max_messages and max_bytes. The protections are acked_by_all, acked_by and keep_at_least. A
+// message is trimmed when it is beyond a limit and not protected. Without a limit, a policy with acked_by_all or
+// acked_by trims what those readers have received.
+//
+// Counts of messages leave out silent messages, unless a timeline has no others. Revision entries, and inbox entries
+// whose message is gone, are trimmed with the message before them. See docs/reference/calls.md for the rules.
 type Policy struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// What the ids of the timelines begin with; empty for all. A new prefix that does not end in "/" needs exact or
-	// partial. No policy applies below "hooks/", and only a prefix that begins with "settings/" applies there.
+	// prefix selects the timelines whose ids begin with it. If it is empty, it selects all timelines but the cluster's
+	// audit trails. A new prefix that does not end in "/" needs exact or partial. No policy applies below "hooks/", and
+	// only a prefix that begins with "settings/" applies below "settings/".
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// Allows messages that are older, by server time and the cluster clock. In whole milliseconds.
+	// max_age trims the messages whose server time is further back than this, by the cluster's clock. It must be whole
+	// milliseconds. Without it, there is no age limit.
 	MaxAge *durationpb.Duration `protobuf:"bytes,2,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
-	// Allows messages beyond the newest so many; 0 is no condition.
+	// max_messages trims all but this many of a timeline's newest messages. With 0, there is no limit on the count.
 	MaxMessages uint64 `protobuf:"varint,3,opt,name=max_messages,json=maxMessages,proto3" json:"max_messages,omitempty"`
-	// Allows messages without which the timeline has still at least so many bytes; 0 is no condition. Silent entries
-	// count too.
+	// max_bytes trims the oldest messages as long as the timeline keeps at least this many bytes, as Timeline.bytes
+	// counts them. Silent messages count too. With 0, there is no size limit.
 	MaxBytes uint64 `protobuf:"varint,4,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	// Allows messages that every cursor of the timeline has delivered; without any cursor, none.
+	// acked_by_all protects a message until every cursor of the timeline has marked it as delivered. In a timeline
+	// without cursors, it protects all messages. Without it, only the cursors in acked_by protect messages.
 	AckedByAll bool `protobuf:"varint,5,opt,name=acked_by_all,json=ackedByAll,proto3" json:"acked_by_all,omitempty"`
-	// Allows messages that each of these readers has delivered. At most 16.
+	// acked_by protects a message until each of these readers has marked it as delivered. It takes up to 16 distinct
+	// readers. Without it, the policy waits for no particular reader.
 	AckedBy []string `protobuf:"bytes,6,rep,name=acked_by,json=ackedBy,proto3" json:"acked_by,omitempty"`
-	// The newest so many never go.
+	// keep_at_least protects this many of a timeline's newest messages from every limit. With 0, it protects none.
 	KeepAtLeast uint64 `protobuf:"varint,7,opt,name=keep_at_least,json=keepAtLeast,proto3" json:"keep_at_least,omitempty"`
-	// Removes cursors whose reader acknowledged nothing for so long though there was a message for
-	// it, up to a day late, together with floor_seq_id. In whole milliseconds, as the next one.
+	// cursor_max_idle deletes a cursor, including its floor, if its reader had a message to acknowledge and acknowledged
+	// nothing for this long. The deletion can be up to a day late, and spares a participant's own cursor. It must be
+	// whole milliseconds. Without it, idle cursors stay.
 	CursorMaxIdle *durationpb.Duration `protobuf:"bytes,8,opt,name=cursor_max_idle,json=cursorMaxIdle,proto3" json:"cursor_max_idle,omitempty"`
-	// Compacts superseded revision entries that are older. Who retries a revision later than
-	// that makes a new one, unless it gives expected_revision.
+	// compact_revisions_after reduces a superseded revision entry to its SeqId, time and digest once it is this old. A
+	// retry that arrives after the cluster has forgotten the revision's id makes a new revision, unless it has
+	// expected_revision. It must be whole milliseconds. Without it, no entry is compacted.
 	CompactRevisionsAfter *durationpb.Duration `protobuf:"bytes,9,opt,name=compact_revisions_after,json=compactRevisionsAfter,proto3" json:"compact_revisions_after,omitempty"`
-	// Moves entries that are older to the archive, from where reads get them. In whole milliseconds. It needs nodes with
-	// an archive.
+	// archive_after moves entries to the archive, an object store, once they are this old. Reads still return them. It
+	// must be whole milliseconds, and the nodes must be configured with an archive. Without it, nothing is archived.
 	ArchiveAfter *durationpb.Duration `protobuf:"bytes,10,opt,name=archive_after,json=archiveAfter,proto3" json:"archive_after,omitempty"`
-	// The newest so many messages stay out of the archive; 0 is 20. It needs archive_after.
+	// keep_hot keeps this many of a timeline's newest messages out of the archive. The default is 20. It requires
+	// archive_after.
 	KeepHot uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
-	// The policy applies only to the timeline whose id is the prefix.
+	// exact applies the policy only to the timeline whose id equals prefix, which must not be empty or end in "/". It
+	// cannot be combined with partial. Without exact and partial, a policy matches in the same way as the policy that it
+	// replaces.
 	Exact bool `protobuf:"varint,12,opt,name=exact,proto3" json:"exact,omitempty"`
-	// The prefix may end inside a part of an id, as "room-" does. Without exact and partial, a policy keeps the kind of
-	// match of the one that it replaces.
+	// partial allows a prefix that does not end in "/", such as "room-", and applies the policy to every id that begins
+	// with it. It cannot be combined with exact. Without exact and partial, a policy matches in the same way as the
+	// policy that it replaces.
 	Partial bool `protobuf:"varint,13,opt,name=partial,proto3" json:"partial,omitempty"`
-	// A message is trimmed once it is beyond any one limit. A new policy with several limits must set it. A stored
-	// policy without it trims only what is beyond all its limits, and needs it only when a limit changes.
+	// first_limit trims a message as soon as it is beyond any one limit. It is required in a new policy with several
+	// limits. A stored policy without it trims only the messages that are beyond all its limits, and must get it when a
+	// limit changes.
 	FirstLimit    bool `protobuf:"varint,14,opt,name=first_limit,json=firstLimit,proto3" json:"first_limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9890,11 +10437,14 @@ func (x *Policy) GetFirstLimit() bool {
 
 type SetPolicyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Replaces the whole policy of its prefix. A policy without a condition removes that one. A cluster has at most 256.
+	// policy replaces the whole policy of its prefix, and is required. A policy that trims, compacts and archives
+	// nothing, and deletes no cursors, removes the policy of its prefix. A cluster has at most 256 policies.
 	Policy *Policy `protobuf:"bytes,1,opt,name=policy,proto3" json:"policy,omitempty"`
-	// Changes nothing, and answers what would be trimmed now after this change, given the other policies.
+	// dry_run changes nothing, and reports what the cluster would trim now with this change, given the other policies. It
+	// does not report archiving, compaction or deleted cursors. Without it, the call stores the policy.
 	DryRun bool `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
-	// Only for a dry run: more changes of policies, which are counted together with the first.
+	// together_with lists up to 511 further policies that a dry run evaluates together with policy. It requires dry_run.
+	// Without it, the dry run evaluates the one change.
 	TogetherWith  []*Policy `protobuf:"bytes,3,rep,name=together_with,json=togetherWith,proto3" json:"together_with,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9953,16 +10503,21 @@ func (x *SetPolicyRequest) GetTogetherWith() []*Policy {
 
 type SetPolicyResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only of a dry run, which looks at what is trimmed alone: of the timelines with the
-	// prefix, how many were looked at (at most 10,000), how many would lose messages, and how
-	// many messages; by bytes, at most 1,000 of each timeline are looked at.
-	TimelinesSeen    uint64 `protobuf:"varint,1,opt,name=timelines_seen,json=timelinesSeen,proto3" json:"timelines_seen,omitempty"`
+	// timelines_seen is the number of matching timelines that a dry run examined, at most 10,000. It is 0 without
+	// dry_run.
+	TimelinesSeen uint64 `protobuf:"varint,1,opt,name=timelines_seen,json=timelinesSeen,proto3" json:"timelines_seen,omitempty"`
+	// timelines_trimmed is the number of examined timelines that would lose messages. It is 0 without dry_run.
 	TimelinesTrimmed uint64 `protobuf:"varint,2,opt,name=timelines_trimmed,json=timelinesTrimmed,proto3" json:"timelines_trimmed,omitempty"`
-	MessagesTrimmed  uint64 `protobuf:"varint,3,opt,name=messages_trimmed,json=messagesTrimmed,proto3" json:"messages_trimmed,omitempty"`
-	Position         []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
-	// Only of a dry run: there are more timelines, or more messages to trim, than were looked at.
+	// messages_trimmed is the number of messages that the examined timelines would lose. For max_bytes, a dry run
+	// examines at most 1,000 entries of each timeline. It is 0 without dry_run.
+	MessagesTrimmed uint64 `protobuf:"varint,3,opt,name=messages_trimmed,json=messagesTrimmed,proto3" json:"messages_trimmed,omitempty"`
+	// position is an opaque log position. A session read at this position sees the new policy, or after a dry run the
+	// data that was examined.
+	Position []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	// truncated is true if a dry run reached one of its limits, so that more may be trimmed than it reports.
 	Truncated bool `protobuf:"varint,5,opt,name=truncated,proto3" json:"truncated,omitempty"`
-	// Only of a dry run: the 20 timelines that would lose the most messages, of those that the caller may list.
+	// losses lists the 20 timelines that would lose the most messages, among those that the caller may list. It is empty
+	// without dry_run.
 	Losses        []*TimelineLoss `protobuf:"bytes,6,rep,name=losses,proto3" json:"losses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10040,11 +10595,13 @@ func (x *SetPolicyResponse) GetLosses() []*TimelineLoss {
 	return nil
 }
 
-// TimelineLoss is what one timeline would lose.
+// TimelineLoss says what one timeline would lose under a retention policy.
 type TimelineLoss struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Timeline      string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Messages      uint64                 `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// messages is the number of messages that would be trimmed.
+	Messages      uint64 `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10093,29 +10650,33 @@ func (x *TimelineLoss) GetMessages() uint64 {
 	return 0
 }
 
+// ImportRequest needs exactly one of items, trimmed and marks.
+//
+// The items must continue the timeline after its last entry. They may overlap entries that the timeline has trimmed, or
+// that it holds with the same content under the same SeqIds. A timeline that has never had an entry starts at the first
+// item's SeqId. A timeline that holds no entry any more can jump to a later SeqId if the request has previous_digest,
+// and the SeqIds in between count as trimmed.
+//
+// Give revised messages and revision entries as Read returns them. The call ignores revision.seq_id, and sets it when
+// the revision entry is imported. A compacted entry must have its digest.
 type ImportRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// With contiguous seq_ids, and server_times that do not run backwards nor lie in the
-	// future; timeline may be left out, and source must not be there. A digest, where there
-	// is one, must be that which the message gets. Up to 1,024, in one log entry of at most
-	// 512 KiB. They follow the last message of the timeline, or are there already, the same
-	// under the same SeqIds, or were there and are trimmed. A timeline that never had a
-	// message starts with the first one, of which seq_id is below 2^62. One that holds none any
-	// more can go on with a later one, if previous_digest is given: what lies between counts as trimmed.
-	//
-	// Messages that were revised, and revision entries, are as Read returns them. The
-	// revision's seq_id is not looked at: the message gets it with the entry. A compacted entry
-	// must have its digest.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to import into. It is required. An import of entries creates the timeline if it
+	// does not exist.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// items lists 1 to 1,024 entries, which must fit into one Raft log entry of 512 KiB. Their SeqIds must be contiguous
+	// and below 2^62. Their server times are required, must not decrease, and must not be in the future. An item may omit
+	// timeline and digest, but a given digest must be correct. An item must not have source or withheld.
 	Items []*Message `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
-	// The digest before the first item, if that is not SeqId 1: needed if the timeline is to
-	// start with it, and otherwise compared.
+	// previous_digest is the timeline's digest just before the first item. It is required if the import starts the
+	// timeline at a SeqId above 1, or jumps to a later SeqId, and is refused if the first item has SeqId 1. Otherwise it
+	// is optional, and the call checks it if it is given.
 	PreviousDigest []byte `protobuf:"bytes,3,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	// In place of items, for a timeline of which all messages were trimmed: the last one, of
-	// which only seq_id, server_time and digest are given. What is appended next follows it.
+	// trimmed imports a timeline of which all entries were trimmed, in place of items. It is the last trimmed entry, with
+	// only seq_id, server_time and digest. The next append follows that entry.
 	Trimmed *Message `protobuf:"bytes,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
-	// In place of items: marks the history as read. It needs the verb ack-any in place of import. The response has only a
-	// position. A call that fails may have marked it for some of the users.
+	// marks marks imported history as read, in place of items. It needs the verb ack-any instead of import, and the
+	// response has only position. A call that fails may have set the marks of some users.
 	Marks         *ImportedMarks `protobuf:"bytes,5,opt,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10186,12 +10747,12 @@ func (x *ImportRequest) GetMarks() *ImportedMarks {
 	return nil
 }
 
-// ImportedMarks says that some participants have read a history, with all its threads and mentions.
+// ImportedMarks says that some participants have read a conversation's history, including its threads and mentions.
 type ImportedMarks struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 1,000. A user who is no participant is passed over.
+	// users lists 1 to 1,000 users whose marks to raise. A user who is not a participant is skipped.
 	Users []string `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
-	// Their read marks rise to this SeqId, and so do those of all tags.
+	// read_seq_id raises each user's read mark, and the user's read marks of all tags, to this SeqId. It is required.
 	ReadSeqId     uint64 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10243,10 +10804,11 @@ func (x *ImportedMarks) GetReadSeqId() uint64 {
 
 type ImportResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The timeline after it.
+	// timeline summarizes the timeline after the import. It is absent if the request has marks.
 	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// How many messages were passed over: they were there before, or are trimmed.
-	Duplicates    uint32 `protobuf:"varint,2,opt,name=duplicates,proto3" json:"duplicates,omitempty"`
+	// duplicates is the number of items that were skipped, because the timeline already holds them or has trimmed them.
+	Duplicates uint32 `protobuf:"varint,2,opt,name=duplicates,proto3" json:"duplicates,omitempty"`
+	// position is an opaque log position. A session read at this position sees this import.
 	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10304,8 +10866,9 @@ func (x *ImportResponse) GetPosition() []byte {
 }
 
 type ListPoliciesRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Consistency   *Consistency           `protobuf:"bytes,1,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency   *Consistency `protobuf:"bytes,1,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10348,10 +10911,15 @@ func (x *ListPoliciesRequest) GetConsistency() *Consistency {
 }
 
 type ListPoliciesResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Policies      []*Policy              `protobuf:"bytes,1,rep,name=policies,proto3" json:"policies,omitempty"`
-	Position      []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64                 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// policies holds the policies that the caller may set, in byte order of their prefixes. It is empty if there are
+	// none.
+	Policies []*Policy `protobuf:"bytes,1,rep,name=policies,proto3" json:"policies,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex  uint64 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10408,10 +10976,12 @@ func (x *ListPoliciesResponse) GetAppliedIndex() uint64 {
 }
 
 type DeleteTimelineRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// If given, the call fails with SEQUENCE_CONFLICT unless it is the timeline's last
-	// SeqId: so a repetition does not delete what was appended in between.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to delete. It is required. The call fails with TIMELINE_NOT_FOUND if the
+	// timeline does not exist or is already deleted.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// expected_last_seq_id makes the call fail with SEQUENCE_CONFLICT unless the timeline's last SeqId has this value.
+	// That keeps a retry from deleting messages that were appended in between. Without it, the deletion is unconditional.
 	ExpectedLastSeqId *uint64 `protobuf:"varint,2,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
@@ -10463,12 +11033,11 @@ func (x *DeleteTimelineRequest) GetExpectedLastSeqId() uint64 {
 
 type DeleteTimelineResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// As it was. Messages, cursors, recipients and attributes are gone, and reads say
-	// TIMELINE_NOT_FOUND. Whoever appends to it later makes it anew, and the next SeqId
-	// follows last_seq_id, so that no SeqId ever stands for two messages. A message id that
-	// was deleted can be appended again.
-	Timeline      *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Position      []byte    `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// timeline summarizes the timeline as it was just before the deletion. If the timeline is created again, its SeqIds
+	// continue after this last_seq_id.
+	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// position is an opaque log position. A session read at this position sees the deletion.
+	Position      []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10518,10 +11087,13 @@ func (x *DeleteTimelineResponse) GetPosition() []byte {
 }
 
 type GetTimelineRequest struct {
-	state       protoimpl.MessageState `protogen:"open.v1"`
-	Timeline    string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Consistency *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// As in ReadRequest.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline to describe. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency *Consistency `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// without_content sets the timeline's digests to zeros, but still returns its attributes. The verb inspect then
+	// suffices. Without it, the response has the digests.
 	WithoutContent bool `protobuf:"varint,3,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -10579,10 +11151,14 @@ func (x *GetTimelineRequest) GetWithoutContent() bool {
 }
 
 type GetTimelineResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Timeline      *Timeline              `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Position      []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64                 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline summarizes the timeline, with its attributes, participant_count and active_at.
+	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex  uint64 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10640,19 +11216,26 @@ func (x *GetTimelineResponse) GetAppliedIndex() uint64 {
 
 type ListTimelinesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 320 bytes.
+	// prefix restricts the listing to the timelines whose ids begin with it, and has at most 320 bytes. Without it, the
+	// listing covers all timelines but the cluster's audit trails.
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// At most 1,000; 0 is 100.
+	// page_size is the largest number of timelines in the page. The default is 100, and the maximum is 1,000. A page has
+	// fewer if their attributes are large.
 	PageSize uint32 `protobuf:"varint,2,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// next_page_token of the page before.
-	PageToken   string       `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+	// Without it, the call returns the first page.
+	PageToken string `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// No timelines in the reply, only their count. Takes no page_token.
+	// count_only returns the number of matching timelines in count, and no timelines. It visits every timeline with the
+	// prefix, and cannot be combined with page_token. Without it, the call returns timelines.
 	CountOnly bool `protobuf:"varint,5,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
-	// As in ReadRequest.
+	// without_content sets the timelines' digests to zeros, but still returns their attributes. The listing then also
+	// covers the timelines on which the caller has only the verb inspect. Without it, the response has the digests.
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// With an order, each page looks at every timeline with the prefix, as count_only does. A timeline
-	// that changes between two pages may be on both, or on neither.
+	// order sorts the timelines by size or activity. Each page then visits every timeline with the prefix, and a timeline
+	// that changes between two pages may appear on both or on neither. Without it, the timelines come in byte order of
+	// their ids.
 	Order         TimelineOrder `protobuf:"varint,7,opt,name=order,proto3,enum=tidemark.v1.TimelineOrder" json:"order,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10739,12 +11322,16 @@ func (x *ListTimelinesRequest) GetOrder() TimelineOrder {
 
 type ListTimelinesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Only with count_only.
-	Count     uint64      `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
+	// count is the number of matching timelines. It is 0 without count_only.
+	Count uint64 `protobuf:"varint,5,opt,name=count,proto3" json:"count,omitempty"`
+	// timelines holds the page in the requested order. It is empty with count_only.
 	Timelines []*Timeline `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// Empty on the last page.
+	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex  uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10815,63 +11402,90 @@ func (x *ListTimelinesResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
-// Dialog is the state of one user in one conversation. A participant has one from its join to its
-// removal. Another user has one while it has a cursor. Timelines below "inbox/" and "settings/" have none.
+// Dialog is the state of one user in one conversation: marks, unread counts and settings such as a mute. A participant
+// has a dialog from its join to its removal, and any other user while it has a cursor. Timelines below "inbox/" and
+// "settings/" have no dialogs.
 type Dialog struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Absent for a user who is no participant.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the conversation.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// role says what the user may do. It is unspecified if the user is not a participant.
 	Role ParticipantRole `protobuf:"varint,2,opt,name=role,proto3,enum=tidemark.v1.ParticipantRole" json:"role,omitempty"`
-	// The first SeqId that the timeline has for the user, and its last one.
+	// first_seq_id is the first SeqId that the timeline holds for the user, after trims and the user's join.
 	FirstSeqId uint64 `protobuf:"varint,3,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	LastSeqId  uint64 `protobuf:"varint,4,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// These three are as in the user's Cursor.
-	ReadSeqId  uint64 `protobuf:"varint,5,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// last_seq_id is the timeline's last SeqId, or 0 if it has never had an entry.
+	LastSeqId uint64 `protobuf:"varint,4,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// read_seq_id is the user's read mark: the user has read the conversation up to this SeqId. It is 0 if the user has
+	// read nothing.
+	ReadSeqId uint64 `protobuf:"varint,5,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// floor_seq_id is the user's floor: entries before this SeqId are hidden from the user. It is 0 if there is no floor.
 	FloorSeqId uint64 `protobuf:"varint,6,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	Unread     uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
-	Muted      bool   `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
-	// When the cluster will end the mute; absent if it has no end.
+	// unread counts the messages that the user has not read, without the user's own messages and redacted or silent ones;
+	// see docs/concepts/unread-counts.md.
+	Unread uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
+	// muted is true if the user has muted the conversation. Its messages then do not count in UnreadTotals.badge.
+	Muted bool `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
+	// muted_until is the time at which the cluster will end the mute. It is absent if the dialog is not muted, or the
+	// mute has no end.
 	MutedUntil *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
-	Pinned     bool                   `protobuf:"varint,10,opt,name=pinned,proto3" json:"pinned,omitempty"`
-	// A reminder that changes no count of messages. It ends when the read mark or the floor rises.
+	// pinned is true if the user has pinned the conversation to the top of the list.
+	Pinned bool `protobuf:"varint,10,opt,name=pinned,proto3" json:"pinned,omitempty"`
+	// marked_unread is true if the user has flagged the conversation as unread. The flag changes no count of messages,
+	// and is cleared when the read mark or the floor rises.
 	MarkedUnread bool `protobuf:"varint,11,opt,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
-	// The user has hidden the conversation, and no message has come since.
+	// hidden is true if the user has hidden the conversation, and no message has arrived since.
 	Hidden bool `protobuf:"varint,12,opt,name=hidden,proto3" json:"hidden,omitempty"`
-	// The highest DialogUpdate.hide_before_seq_id so far, or 0.
+	// hidden_before_seq_id is the highest DialogUpdate.hide_before_seq_id so far, or 0 if the user has never hidden the
+	// conversation.
 	HiddenBeforeSeqId uint64 `protobuf:"varint,13,opt,name=hidden_before_seq_id,json=hiddenBeforeSeqId,proto3" json:"hidden_before_seq_id,omitempty"`
-	// The app's own. Other participants do not see them.
+	// attributes holds the app's own key-value pairs for this dialog, such as a folder. Other participants do not see
+	// them. It is empty if none are set.
 	Attributes map[string]string `protobuf:"bytes,14,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Rises when the user's role, marks or settings change. A message does not change it.
+	// version rises when the user's role, marks or settings change. A new message does not change it.
 	Version uint64 `protobuf:"varint,15,opt,name=version,proto3" json:"version,omitempty"`
-	// The server time of the newest message that is not silent. Lists are ordered by it.
+	// active_at is the server time of the newest message that is not silent, by which ListDialogs sorts. Replies in
+	// collapsed threads do not count. If the user could never see such a message, it is the time at which the
+	// conversation began for the user.
 	ActiveAt *timestamppb.Timestamp `protobuf:"bytes,16,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
-	// Only with with_previews.
+	// preview holds the newest message and the timeline's attributes. It is set only if the request has with_previews.
 	Preview *Preview `protobuf:"bytes,17,opt,name=preview,proto3" json:"preview,omitempty"`
-	// How many of the unread messages have the tag @USER or @all, and the oldest of them, or 0.
-	UnreadMentions   uint64 `protobuf:"varint,18,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// unread_mentions counts the unread messages that mention the user with the tag @USER or @all.
+	UnreadMentions uint64 `protobuf:"varint,18,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// next_mention_seq_id is the SeqId of the oldest unread message that mentions the user, or 0 if there is none.
 	NextMentionSeqId uint64 `protobuf:"varint,19,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
-	// The timeline's digest at last_seq_id, by which the next message can be checked. Only with with_previews, and only
-	// if the preview's newest message is not the last entry.
+	// digest is the timeline's digest at last_seq_id, with which a client can verify the next entry. It is set only if
+	// the request has with_previews, and the preview's newest message is not the last entry.
 	Digest []byte `protobuf:"bytes,20,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Absent unless muted is set.
+	// notification_level says which messages still notify the user of a muted dialog. It is unspecified if the dialog is
+	// not muted.
 	NotificationLevel NotificationLevel `protobuf:"varint,21,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
-	// The conversation's timer, which is 0 if messages last. Only with with_previews.
+	// timer_seconds is the conversation's timer: new messages disappear after this many seconds, or stay if it is 0. It
+	// is set only if the request has with_previews.
 	TimerSeconds *uint32 `protobuf:"varint,22,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
-	// Present if the conversation has collapsed threads.
+	// threads counts the unread replies in the threads that the user follows. It is absent unless the conversation has
+	// collapsed threads.
 	Threads *DialogThreads `protobuf:"bytes,23,opt,name=threads,proto3" json:"threads,omitempty"`
-	// As in Conversation.
+	// direct is true if the conversation is a one-to-one chat, as in Conversation.direct.
 	Direct bool `protobuf:"varint,24,opt,name=direct,proto3" json:"direct,omitempty"`
-	// When the user's participation began. By this field and the next two, a device tells whether a change that it has yet
-	// to send or to repeat is outdated. They come only with with_previews.
+	// joined_at is the time at which the user's current participation began. A device uses it to detect that a queued
+	// change is from an earlier participation. It is set only if the request has with_previews, and the user is a
+	// participant.
 	JoinedAt *timestamppb.Timestamp `protobuf:"bytes,25,opt,name=joined_at,json=joinedAt,proto3" json:"joined_at,omitempty"`
-	// Counts the updates that have changed the user's settings or followed threads. Messages and marks do not change it.
+	// settings_version counts the updates that have changed the user's settings or followed threads. Messages and marks
+	// do not change it. A device uses it to detect that a queued change is outdated. It is set only if the request has
+	// with_previews.
 	SettingsVersion uint64 `protobuf:"varint,26,opt,name=settings_version,json=settingsVersion,proto3" json:"settings_version,omitempty"`
-	// Counts how often the user's read mark was moved back.
+	// rewinds counts how often the user's read mark was moved back. A device uses it to detect that a queued read mark is
+	// outdated. It is set only if the request has with_previews.
 	Rewinds uint64 `protobuf:"varint,27,opt,name=rewinds,proto3" json:"rewinds,omitempty"`
-	// The conversation has participants and no fan-out. This field and the next two come only with with_previews.
+	// channel is true if the conversation has participants and no fan-out, so its messages do not reach the user's inbox
+	// by default. It is set only if the request has with_previews.
 	Channel bool `protobuf:"varint,28,opt,name=channel,proto3" json:"channel,omitempty"`
-	// These two are as in Conversation.
-	QuietReactions bool            `protobuf:"varint,29,opt,name=quiet_reactions,json=quietReactions,proto3" json:"quiet_reactions,omitempty"`
+	// quiet_reactions is true if a reaction goes only to the inboxes of its sender and of the author of the message that
+	// it reacts to. It is set only if the request has with_previews.
+	QuietReactions bool `protobuf:"varint,29,opt,name=quiet_reactions,json=quietReactions,proto3" json:"quiet_reactions,omitempty"`
+	// reaction_limits restricts new reactions in the conversation. It is set only if the request has with_previews, and
+	// the conversation has such limits.
 	ReactionLimits *ReactionLimits `protobuf:"bytes,30,opt,name=reaction_limits,json=reactionLimits,proto3" json:"reaction_limits,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -11117,20 +11731,20 @@ func (x *Dialog) GetReactionLimits() *ReactionLimits {
 	return nil
 }
 
-// UnreadTotals are sums over the dialogs of a user that the caller may see.
+// UnreadTotals holds sums over those dialogs of a user that the caller may see.
 type UnreadTotals struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// All unread messages.
+	// unread counts the unread messages in all dialogs.
 	Unread uint64 `protobuf:"varint,1,opt,name=unread,proto3" json:"unread,omitempty"`
-	// Those in dialogs that are not muted.
+	// badge counts the unread messages in the dialogs that are not muted. It is the number for an app's icon.
 	Badge uint64 `protobuf:"varint,2,opt,name=badge,proto3" json:"badge,omitempty"`
-	// The dialogs that have unread messages, or are marked as unread.
+	// unread_dialogs counts the dialogs that have unread messages or are marked as unread.
 	UnreadDialogs uint64 `protobuf:"varint,3,opt,name=unread_dialogs,json=unreadDialogs,proto3" json:"unread_dialogs,omitempty"`
-	// Those of them that are not muted.
+	// badge_dialogs counts the dialogs that are not muted, and that have unread messages or are marked as unread.
 	BadgeDialogs uint64 `protobuf:"varint,4,opt,name=badge_dialogs,json=badgeDialogs,proto3" json:"badge_dialogs,omitempty"`
-	// The unread messages that mention the user.
+	// mentions counts the unread messages that mention the user, in all dialogs.
 	Mentions uint64 `protobuf:"varint,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
-	// Those of them in muted dialogs, which badge leaves out.
+	// muted_mentions counts the unread messages that mention the user in muted dialogs, which badge leaves out.
 	MutedMentions uint64 `protobuf:"varint,6,opt,name=muted_mentions,json=mutedMentions,proto3" json:"muted_mentions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11208,36 +11822,60 @@ func (x *UnreadTotals) GetMutedMentions() uint64 {
 	return 0
 }
 
-// DialogUpdate changes the fields that it has. Of two updates of one field, the later one in the log wins.
+// DialogUpdate changes one dialog, and must name at least one change. If two updates set the same field, the later one
+// in the Raft log wins.
 type DialogUpdate struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	Muted    *bool                  `protobuf:"varint,2,opt,name=muted,proto3,oneof" json:"muted,omitempty"`
-	// Only with muted set to true. A time that has passed ends the mute.
-	MutedUntil   *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
-	Pinned       *bool                  `protobuf:"varint,4,opt,name=pinned,proto3,oneof" json:"pinned,omitempty"`
-	MarkedUnread *bool                  `protobuf:"varint,5,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"`
-	// These two only rise, as in AckItem. 0 changes nothing.
-	ReadSeqId  uint64 `protobuf:"varint,6,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the conversation. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// muted mutes the conversation if true, and unmutes it if false. A muted conversation does not count in the badge,
+	// and notifies only of mentions. It cannot be combined with notification_level. Without either, the mute stays as it
+	// is.
+	Muted *bool `protobuf:"varint,2,opt,name=muted,proto3,oneof" json:"muted,omitempty"`
+	// muted_until ends the mute at this time, or at once if the time has passed. It requires muted set to true, or a
+	// notification_level that mutes. Without it, a new mute has no end.
+	MutedUntil *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	// pinned pins the dialog to the top of the list if true, and unpins it if false. Without it, the pin stays as it is.
+	Pinned *bool `protobuf:"varint,4,opt,name=pinned,proto3,oneof" json:"pinned,omitempty"`
+	// marked_unread flags the dialog as unread if true, and clears the flag if false. The flag changes no count of
+	// messages. Without it, the flag stays until the read mark or the floor rises.
+	MarkedUnread *bool `protobuf:"varint,5,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"`
+	// read_seq_id raises the user's read mark to this SeqId, which must not exceed the timeline's last SeqId. A lower
+	// value than the current mark, or 0, leaves the mark as it is.
+	ReadSeqId uint64 `protobuf:"varint,6,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// floor_seq_id raises the user's floor, which hides all entries before this SeqId. It is at most the timeline's last
+	// SeqId plus 1. A lower value than the current floor, or 0, changes nothing.
 	FloorSeqId uint64 `protobuf:"varint,7,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	// Raises the floor to this SeqId, and hides the conversation while it has no message from there on.
-	// Give one more than the last SeqId that the user has seen.
+	// hide_before_seq_id deletes the conversation for this user: it raises the floor to this SeqId, and hides the dialog
+	// until there is a message at or after it. Give the last SeqId that the user has seen, plus 1. With 0, it changes
+	// nothing.
 	HideBeforeSeqId uint64 `protobuf:"varint,8,opt,name=hide_before_seq_id,json=hideBeforeSeqId,proto3" json:"hide_before_seq_id,omitempty"`
-	// A dialog has at most 1,024 bytes of keys and values.
-	SetAttributes    map[string]string `protobuf:"bytes,9,rep,name=set_attributes,json=setAttributes,proto3" json:"set_attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	RemoveAttributes []string          `protobuf:"bytes,10,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
-	// Raises up to 16 read marks of tags, such as those of threads.
+	// set_attributes adds or overwrites the app's own attributes of the dialog, and may be empty. Other attributes stay,
+	// and all together may have at most 1,024 bytes of keys and values.
+	SetAttributes map[string]string `protobuf:"bytes,9,rep,name=set_attributes,json=setAttributes,proto3" json:"set_attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// remove_attributes lists the keys of the dialog's attributes to remove, and may be empty. A key must not also be in
+	// set_attributes.
+	RemoveAttributes []string `protobuf:"bytes,10,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
+	// read_tags raises the user's read marks for up to 16 tags, such as thread/SEQ to mark a thread as read. The list may
+	// be empty.
 	ReadTags []*TagMark `protobuf:"bytes,11,rep,name=read_tags,json=readTags,proto3" json:"read_tags,omitempty"`
-	// As in AckItem.
+	// main_read_seq_id raises the read mark to this SeqId, but leaves the replies in collapsed threads unread; see
+	// docs/reference/tags.md. With 0, it changes nothing.
 	MainReadSeqId uint64 `protobuf:"varint,12,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
-	// In place of muted. Each level but EVERYTHING mutes, and may have muted_until.
+	// notification_level chooses which messages notify the user. Every level but NOTIFICATION_LEVEL_EVERYTHING mutes the
+	// dialog, and may have muted_until. It cannot be combined with muted. Without either, the level stays as it is.
 	NotificationLevel NotificationLevel `protobuf:"varint,13,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
-	// The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on, or
-	// those after the thread's mark if read_tags of the same update has one.
+	// follow_threads lists the root SeqIds of collapsed threads that the user starts to follow, and may be empty. Later
+	// replies count as unread, or the replies after the thread's mark if read_tags in this update has one. An update
+	// takes up to 16 distinct threads in follow_threads and leave_threads together.
 	FollowThreads []uint64 `protobuf:"varint,14,rep,packed,name=follow_threads,json=followThreads,proto3" json:"follow_threads,omitempty"`
-	LeaveThreads  []uint64 `protobuf:"varint,15,rep,packed,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
-	// Imports a KeptDeletion, for which the user needs no dialog. It needs the verb ack-any, and goes only with
-	// floor_seq_id and hide_before_seq_id.
+	// leave_threads lists the root SeqIds of collapsed threads that the user stops following, and may be empty. The user
+	// follows again after replying, or after a new mention by name. An update takes up to 16 distinct threads in
+	// follow_threads and leave_threads together.
+	LeaveThreads []uint64 `protobuf:"varint,15,rep,packed,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
+	// removed_before_seq_id imports a KeptDeletion for a former participant, who needs no dialog. It needs the verb
+	// ack-any. The update must have floor_seq_id or hide_before_seq_id, and no other change. With 0, the update is an
+	// ordinary one.
 	RemovedBeforeSeqId uint64 `protobuf:"varint,16,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
@@ -11387,13 +12025,15 @@ func (x *DialogUpdate) GetRemovedBeforeSeqId() uint64 {
 
 type UpdateDialogsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The caller needs what an Ack of this reader needs.
+	// user is the name of the user whose dialogs change. It is required. The caller needs the same permissions as for an
+	// Ack with this user as the reader.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// 1 to 100, each of another timeline. All or nothing, unless partial_success is set. One fails with
-	// TIMELINE_NOT_FOUND or PERMISSION_DENIED as an AckItem does, and with INVALID_ARGUMENT if the user
-	// has no dialog there.
+	// updates lists 1 to 100 updates for distinct timelines. Either all are applied or none, unless partial_success is
+	// set. An update fails with TIMELINE_NOT_FOUND or PERMISSION_DENIED where an Ack would, and with INVALID_ARGUMENT if
+	// the user has no dialog in the timeline.
 	Updates []*DialogUpdate `protobuf:"bytes,2,rep,name=updates,proto3" json:"updates,omitempty"`
-	// An update that fails is in failed, and the others are done.
+	// partial_success applies the valid updates even if others fail, and reports those in failed. Without it, one failed
+	// update fails the call.
 	PartialSuccess bool `protobuf:"varint,3,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -11451,11 +12091,14 @@ func (x *UpdateDialogsRequest) GetPartialSuccess() bool {
 }
 
 type UpdateDialogsResponse struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Failed   []*TimelineError       `protobuf:"bytes,1,rep,name=failed,proto3" json:"failed,omitempty"`
-	Position []byte                 `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	// The version of the dialogs that the call has changed. An answer whose applied_index is at least
-	// this shows the updates.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// failed lists the updates that failed, each with its error. It is empty without partial_success.
+	Failed []*TimelineError `protobuf:"bytes,1,rep,name=failed,proto3" json:"failed,omitempty"`
+	// position is an opaque log position. A session read at this position sees the updates. It can be empty if every
+	// update failed.
+	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// version is the Dialog.version of the dialogs that the call has changed. A response whose applied_index is at least
+	// this value shows the updates. It can be 0 if every update failed.
 	Version       uint64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11514,19 +12157,28 @@ func (x *UpdateDialogsResponse) GetVersion() uint64 {
 
 type ListDialogsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The caller needs what ListCursors of this reader needs, and sees the same timelines.
+	// user is the name of the user whose dialogs to list. It is required. For a user other than itself, the caller needs
+	// the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// Only timelines whose ids begin with it, in the totals too.
+	// prefix restricts the list and the totals to the timelines whose ids begin with it. Without it, they cover all of
+	// the user's dialogs.
 	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// At most 1,000; 0 is 100.
+	// page_size is the largest number of dialogs in the page. The default is 100, and the maximum is 1,000.
 	PageSize uint32 `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// next_page_token of the page before. A dialog that has moved up since is not listed again.
-	PageToken    string       `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	Consistency  *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	WithPreviews bool         `protobuf:"varint,6,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
-	// A page ends there, but has at least one dialog. At most 4 MiB; 0 is 2 MiB.
-	MaxBytes      uint32 `protobuf:"varint,7,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	WithHidden    bool   `protobuf:"varint,8,opt,name=with_hidden,json=withHidden,proto3" json:"with_hidden,omitempty"`
+	// page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+	// Without it, the call returns the first page. A dialog that has moved up in the meantime does not appear on later
+	// pages.
+	PageToken string `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// with_previews adds to each dialog its preview, and the other fields that say so in Dialog. Without it, those fields
+	// are unset.
+	WithPreviews bool `protobuf:"varint,6,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	// max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first dialog
+	// that exceeds the limit is still returned.
+	MaxBytes uint32 `protobuf:"varint,7,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
+	// with_hidden also lists the dialogs that the user has hidden. Without it, the list leaves them out.
+	WithHidden    bool `protobuf:"varint,8,opt,name=with_hidden,json=withHidden,proto3" json:"with_hidden,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11618,13 +12270,20 @@ func (x *ListDialogsRequest) GetWithHidden() bool {
 }
 
 type ListDialogsResponse struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Dialogs []*Dialog              `protobuf:"bytes,1,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
-	Totals  *UnreadTotals          `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
-	// Empty on the last page.
-	NextPageToken string   `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	Position      []byte   `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex  uint64   `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// dialogs holds the page: first the pinned dialogs, then the others, each group with the latest active_at first.
+	Dialogs []*Dialog `protobuf:"bytes,1,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
+	// totals holds the unread counts over all of the user's dialogs with the prefix, and not only over this page.
+	Totals *UnreadTotals `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
+	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
+	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+	// client has stored may no longer match the cluster's.
 	History       *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11704,14 +12363,22 @@ func (x *ListDialogsResponse) GetHistory() *History {
 
 type SyncDialogsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// These two are as in ListDialogsRequest.
-	User   string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// user is the name of the user whose dialogs to sync. It is required. For a user other than itself, the caller needs
+	// the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// prefix restricts the dialogs and the totals to the timelines whose ids begin with it. Without it, they cover all of
+	// the user's dialogs.
 	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// That of the last answer that the client has stored. Without one, all dialogs come.
-	SyncToken    string       `protobuf:"bytes,3,opt,name=sync_token,json=syncToken,proto3" json:"sync_token,omitempty"`
-	Consistency  *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	WithPreviews bool         `protobuf:"varint,5,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
-	// An answer ends there, or after 1,000 dialogs. At most 4 MiB; 0 is 2 MiB.
+	// sync_token is the opaque sync_token of the last response that the client has stored. Without it, the call returns
+	// all dialogs.
+	SyncToken string `protobuf:"bytes,3,opt,name=sync_token,json=syncToken,proto3" json:"sync_token,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// with_previews adds to each dialog its preview, and the other fields that say so in Dialog. Without it, those fields
+	// are unset.
+	WithPreviews bool `protobuf:"varint,5,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	// max_bytes limits the encoded size of the response, which also ends after 1,000 dialogs. The default is 2 MiB, and
+	// the maximum is 4 MiB.
 	MaxBytes      uint32 `protobuf:"varint,6,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11791,24 +12458,32 @@ func (x *SyncDialogsRequest) GetMaxBytes() uint32 {
 
 type SyncDialogsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Those that are new or may have changed in any field, in no order, and the hidden ones too.
+	// dialogs holds the dialogs that are new or may have changed in any field, including hidden ones, in no particular
+	// order. It is empty if nothing has changed.
 	Dialogs []*Dialog `protobuf:"bytes,1,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
-	// Timelines in which the user has no dialog any more.
+	// removed lists the ids of the timelines in which the user no longer has a dialog.
 	Removed []string `protobuf:"bytes,2,rep,name=removed,proto3" json:"removed,omitempty"`
-	// The whole list begins with this answer. When has_more is false, drop the dialogs that have not
-	// come since. It is set without a token, and if the token is too old, or of another history, user,
-	// prefix or set of grants.
+	// from_start is true if this response begins a full list instead of a list of changes. Once has_more is false, drop
+	// the stored dialogs that have not been returned since. It is true if the request has no token, or if the token is
+	// too old or belongs to another history, user, prefix or set of grants.
 	FromStart bool `protobuf:"varint,3,opt,name=from_start,json=fromStart,proto3" json:"from_start,omitempty"`
-	// Call again at once, with the new token.
+	// has_more is true if more dialogs follow. Call again at once with the new sync_token.
 	HasMore bool `protobuf:"varint,4,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
-	// Store it together with the dialogs. It is good on every node.
+	// sync_token is the opaque token for the next call, and is valid on every node. Store it atomically with the dialogs.
 	SyncToken string `protobuf:"bytes,5,opt,name=sync_token,json=syncToken,proto3" json:"sync_token,omitempty"`
-	// Absent with has_more.
-	Totals       *UnreadTotals `protobuf:"bytes,6,opt,name=totals,proto3" json:"totals,omitempty"`
-	Position     []byte        `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex uint64        `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	History      *History      `protobuf:"bytes,9,opt,name=history,proto3" json:"history,omitempty"`
-	// As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it.
+	// totals holds the unread counts over all of the user's dialogs with the prefix. It is absent while has_more is true.
+	Totals *UnreadTotals `protobuf:"bytes,6,opt,name=totals,proto3" json:"totals,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,8,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+	// client has stored may no longer match the cluster's.
+	History *History `protobuf:"bytes,9,opt,name=history,proto3" json:"history,omitempty"`
+	// blocks_version is the version of the user's list of blocked users, as in ListBlocksResponse.version. Call
+	// ListBlocks again when it changes. It is present only if the caller is that user, or the cluster has no access
+	// control.
 	BlocksVersion *uint64 `protobuf:"varint,10,opt,name=blocks_version,json=blocksVersion,proto3,oneof" json:"blocks_version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11916,10 +12591,13 @@ func (x *SyncDialogsResponse) GetBlocksVersion() uint64 {
 
 type GetUnreadRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 1,000, with at most 4,000 timelines together. The rights are those of ListDialogs.
+	// users lists 1 to 1,000 queries, which may name at most 4,000 timelines and messages together. For each user, the
+	// caller needs the same permissions as for ListDialogs.
 	Users []*UnreadQuery `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
-	// The totals cover only timelines whose ids begin with it.
-	Prefix        string       `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// prefix restricts the totals to the timelines whose ids begin with it. Without it, the totals cover all of a user's
+	// dialogs.
+	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency   *Consistency `protobuf:"bytes,3,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11976,16 +12654,22 @@ func (x *GetUnreadRequest) GetConsistency() *Consistency {
 	return nil
 }
 
+// UnreadQuery asks for the unread counts of one user.
 type UnreadQuery struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// Also asks how far the user is in these. They may be inboxes.
+	// user is the name of the user. It is required.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// timelines also asks for the user's progress in each of these timelines, which may be inboxes. Without it,
+	// UserUnread.timelines is empty.
 	Timelines []string `protobuf:"bytes,2,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// Leaves the totals out, which saves counting them.
+	// without_totals leaves out the user's totals, which saves the work of counting them. Without it, the response has
+	// the totals.
 	WithoutTotals bool `protobuf:"varint,3,opt,name=without_totals,json=withoutTotals,proto3" json:"without_totals,omitempty"`
-	// Asks for Progress.stored_seq_id, which costs a scan of the user's devices in each timeline.
+	// with_stored fills Progress.stored_seq_id, which costs a scan of the user's devices in each timeline. Without it,
+	// that field is 0.
 	WithStored bool `protobuf:"varint,4,opt,name=with_stored,json=withStored,proto3" json:"with_stored,omitempty"`
-	// Also asks what these messages are to the user. They count towards the limit of timelines.
+	// messages also asks whether each of these messages should notify the user. They count against the call's limit of
+	// 4,000 timelines and messages. Without it, UserUnread.messages is empty.
 	Messages      []*MessagePlace `protobuf:"bytes,5,rep,name=messages,proto3" json:"messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12058,12 +12742,17 @@ func (x *UnreadQuery) GetMessages() []*MessagePlace {
 
 type GetUnreadResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In the order of the request.
-	Users        []*UserUnread `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
-	Position     []byte        `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	AppliedIndex uint64        `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	History      *History      `protobuf:"bytes,4,opt,name=history,proto3" json:"history,omitempty"`
-	// It is always true.
+	// users holds one result for each query, in the order of the request.
+	Users []*UserUnread `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
+	AppliedIndex uint64 `protobuf:"varint,3,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
+	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+	// client has stored may no longer match the cluster's.
+	History *History `protobuf:"bytes,4,opt,name=history,proto3" json:"history,omitempty"`
+	// knows_messages is always true. It says that the node answers UnreadQuery.messages.
 	KnowsMessages bool `protobuf:"varint,5,opt,name=knows_messages,json=knowsMessages,proto3" json:"knows_messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12134,12 +12823,17 @@ func (x *GetUnreadResponse) GetKnowsMessages() bool {
 	return false
 }
 
+// UserUnread is the result of one UnreadQuery.
 type UserUnread struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	User   string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Totals *UnreadTotals          `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
-	// In the order of the request.
-	Timelines     []*Progress `protobuf:"bytes,3,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// user is the name of the user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// totals holds the user's unread counts over all dialogs with the prefix. It is absent if the query has
+	// without_totals.
+	Totals *UnreadTotals `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
+	// timelines holds the user's progress in each timeline of the query, in the same order.
+	Timelines []*Progress `protobuf:"bytes,3,rep,name=timelines,proto3" json:"timelines,omitempty"`
+	// messages says for each message of the query, in the same order, whether it should notify the user.
 	Messages      []Attention `protobuf:"varint,4,rep,packed,name=messages,proto3,enum=tidemark.v1.Attention" json:"messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12203,30 +12897,42 @@ func (x *UserUnread) GetMessages() []Attention {
 	return nil
 }
 
-// Progress says how far a user is in a timeline, whether or not it has a dialog there.
+// Progress says how far a user has read one timeline, whether or not the user has a dialog there.
 type Progress struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// The timeline does not exist, or the caller may not see the user's cursors there. Nothing else is set.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// missing is true if the timeline does not exist, or the caller may not see the user's cursors in it. No other field
+	// but timeline is then set.
 	Missing bool `protobuf:"varint,2,opt,name=missing,proto3" json:"missing,omitempty"`
-	// The user has a dialog. Without one, unread is 0.
+	// listed is true if the user has a dialog in the timeline.
 	Listed bool `protobuf:"varint,3,opt,name=listed,proto3" json:"listed,omitempty"`
-	// The timeline has or had participants, and the user is neither one of them nor in its recipient set.
+	// outsider is true if the timeline has or had participants, and the user is neither a participant nor in its
+	// recipient set.
 	Outsider bool `protobuf:"varint,4,opt,name=outsider,proto3" json:"outsider,omitempty"`
-	// The first SeqId that counts for the user: what is before it is trimmed, cleared or before the join.
+	// visible_seq_id is the first SeqId that counts for the user. Earlier entries are trimmed, cleared by the user, or
+	// from before the user's join.
 	VisibleSeqId uint64 `protobuf:"varint,5,opt,name=visible_seq_id,json=visibleSeqId,proto3" json:"visible_seq_id,omitempty"`
-	LastSeqId    uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	ReadSeqId    uint64 `protobuf:"varint,7,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	Unread       uint64 `protobuf:"varint,8,opt,name=unread,proto3" json:"unread,omitempty"`
-	Muted        bool   `protobuf:"varint,9,opt,name=muted,proto3" json:"muted,omitempty"`
-	// Only with with_stored: the highest delivered mark of the user and its devices.
+	// last_seq_id is the timeline's last SeqId.
+	LastSeqId uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// read_seq_id is the user's read mark, or 0 if the user has read nothing.
+	ReadSeqId uint64 `protobuf:"varint,7,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	// unread counts the messages that the user has not read. It is 0 if the user has no dialog in the timeline.
+	Unread uint64 `protobuf:"varint,8,opt,name=unread,proto3" json:"unread,omitempty"`
+	// muted is true if the user has muted the timeline.
+	Muted bool `protobuf:"varint,9,opt,name=muted,proto3" json:"muted,omitempty"`
+	// stored_seq_id is the highest delivered mark among the user and the user's devices. It is 0 unless the query has
+	// with_stored.
 	StoredSeqId uint64 `protobuf:"varint,10,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
-	// These two are as in Dialog.
-	UnreadMentions   uint64 `protobuf:"varint,11,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// unread_mentions counts the unread messages that mention the user with the tag @USER or @all.
+	UnreadMentions uint64 `protobuf:"varint,11,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// next_mention_seq_id is the SeqId of the oldest unread message that mentions the user, or 0 if there is none.
 	NextMentionSeqId uint64 `protobuf:"varint,12,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
-	// As in Dialog.
+	// notification_level says which messages still notify the user of a muted timeline. It is unspecified if the timeline
+	// is not muted.
 	NotificationLevel NotificationLevel `protobuf:"varint,13,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
-	// As in Conversation.
+	// collapsed_threads is true if a reply in this conversation counts as unread and notifies only for the followers of
+	// its thread.
 	CollapsedThreads bool `protobuf:"varint,14,opt,name=collapsed_threads,json=collapsedThreads,proto3" json:"collapsed_threads,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -12360,12 +13066,12 @@ func (x *Progress) GetCollapsedThreads() bool {
 	return false
 }
 
-// DialogChange says that a dialog may have changed, appeared or gone. Ask for its state. A message or
-// a revision that goes to the recipient set makes no such change.
+// DialogChange says that a dialog may have changed, appeared or disappeared. Fetch the dialog to learn its state. A
+// message or a revision that goes to the recipient set causes no DialogChange.
 type DialogChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty for all users who have a dialog there: the timeline has new attributes, was trimmed, or has
-	// entries that did not go to its recipient set.
+	// user is the name of the user whose dialog may have changed. It is empty if the change concerns every dialog of the
+	// timeline: the timeline has new attributes, was trimmed, or has entries that did not go to its recipient set.
 	User          string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12409,13 +13115,19 @@ func (x *DialogChange) GetUser() string {
 }
 
 type CountTagsRequest struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// Nothing before its floor counts. Read marks and own reactions are those of its user, or else of the caller.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline in which to count. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// reader names the user, or USER#DEVICE, whose read marks and own reactions the counts use. Entries before the
+	// reader's floor, the mark that hides earlier history, do not count. Without it, the counts use the caller's marks
+	// and reactions, and no floor applies.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
-	// Up to 100 tags to count, and up to 100 messages to summarize. Give at least one of either.
-	Tags          []string     `protobuf:"bytes,3,rep,name=tags,proto3" json:"tags,omitempty"`
-	SeqIds        []uint64     `protobuf:"varint,4,rep,packed,name=seq_ids,json=seqIds,proto3" json:"seq_ids,omitempty"`
+	// tags lists up to 100 tags whose messages to count. At least one of tags and seq_ids is required.
+	Tags []string `protobuf:"bytes,3,rep,name=tags,proto3" json:"tags,omitempty"`
+	// seq_ids lists up to 100 messages whose reactions and replies to count. At least one of tags and seq_ids is
+	// required.
+	SeqIds []uint64 `protobuf:"varint,4,rep,packed,name=seq_ids,json=seqIds,proto3" json:"seq_ids,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency   *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12488,13 +13200,17 @@ func (x *CountTagsRequest) GetConsistency() *Consistency {
 
 type CountTagsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// One for each tag, in the order of the request.
+	// counts holds one count for each requested tag, in the order of the request.
 	Counts []*TagCount `protobuf:"bytes,1,rep,name=counts,proto3" json:"counts,omitempty"`
-	// For those of seq_ids that the caller can see and that have reactions or replies.
+	// summaries counts the reactions and replies of the messages in seq_ids. A message has no item if the caller cannot
+	// see it, or if it has no reactions, no replies and no thread that the user follows.
 	Summaries []*MessageSummary `protobuf:"bytes,2,rep,name=summaries,proto3" json:"summaries,omitempty"`
-	// The timeline's last SeqId, up to which all was counted.
-	LastSeqId     uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	Position      []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	// last_seq_id is the timeline's last SeqId, up to which everything was counted.
+	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,4,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex  uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12565,18 +13281,22 @@ func (x *CountTagsResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
-// TagCount counts the messages with one tag that the caller can see. If there are none, all numbers are 0.
+// TagCount counts the messages with one tag that the caller can see. If there are none, all its numbers are 0.
 type TagCount struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Empty in a MessageSummary.
-	Tag   string `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// tag is the counted tag. It is empty in a MessageSummary.
+	Tag string `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// count is the number of messages with the tag.
 	Count uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
-	// The newest of them.
+	// last_seq_id is the SeqId of the newest message with the tag, or 0 if there is none.
 	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// The user's read mark for the tag. That of the dialog does not move it.
+	// read_seq_id is the user's read mark for this tag, which DialogUpdate.read_tags raises. The dialog's own read mark
+	// does not move it. It is 0 if there is no mark, or the call has no user.
 	ReadSeqId uint64 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	// Those after the mark that are neither silent nor the user's own, and the oldest of these. 0 without a user.
-	Unread           uint64 `protobuf:"varint,5,opt,name=unread,proto3" json:"unread,omitempty"`
+	// unread counts the messages with the tag after read_seq_id that are neither silent nor the user's own. It is 0 if
+	// the call has no user.
+	Unread uint64 `protobuf:"varint,5,opt,name=unread,proto3" json:"unread,omitempty"`
+	// first_unread_seq_id is the SeqId of the oldest message that unread counts, or 0 if there is none.
 	FirstUnreadSeqId uint64 `protobuf:"varint,6,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -12654,15 +13374,17 @@ func (x *TagCount) GetFirstUnreadSeqId() uint64 {
 	return 0
 }
 
-// MessageSummary is what later messages say of one message.
+// MessageSummary counts the reactions and replies to one message.
 type MessageSummary struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	SeqId uint64                 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// Up to 32, in the order in which their keys appeared. A redacted message has none.
+	// seq_id is the SeqId of the message.
+	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	// reactions holds a count for each reaction key, up to 32, in the order in which the keys first appeared. It is empty
+	// if the message has no reactions or is redacted.
 	Reactions []*ReactionCount `protobuf:"bytes,2,rep,name=reactions,proto3" json:"reactions,omitempty"`
-	// The count of the tag thread/SEQ; absent if that is 0.
+	// replies counts the replies in the message's thread, which have the tag thread/SEQ. It is absent if there are none.
 	Replies *TagCount `protobuf:"bytes,3,opt,name=replies,proto3" json:"replies,omitempty"`
-	// The user follows the message's collapsed thread.
+	// following is true if the user follows the message's collapsed thread.
 	Following     bool `protobuf:"varint,4,opt,name=following,proto3" json:"following,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12729,9 +13451,11 @@ func (x *MessageSummary) GetFollowing() bool {
 // ReactionCount counts the users who have given one reaction to a message.
 type ReactionCount struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Key   string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	Count uint64                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
-	// The user is one of them.
+	// key names the reaction, for example by an emoji.
+	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// count is the number of users who currently have this reaction on the message.
+	Count uint64 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// own is true if the reader's user, or the caller if there is no reader, is one of those users.
 	Own           bool `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12788,12 +13512,14 @@ func (x *ReactionCount) GetOwn() bool {
 	return false
 }
 
-// TagMark says that a user has read the messages with a tag up to a SeqId. A mark that passes no further
-// message with the tag changes nothing.
+// TagMark says that a user has read the messages with one tag up to a SeqId.
 type TagMark struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Tag           string                 `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
-	ReadSeqId     uint64                 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// tag is the tag whose read mark to raise, such as thread/SEQ for a thread. It is required.
+	Tag string `protobuf:"bytes,1,opt,name=tag,proto3" json:"tag,omitempty"`
+	// read_seq_id raises the tag's read mark to this SeqId, and is required. A mark that passes no further message with
+	// the tag changes nothing.
+	ReadSeqId     uint64 `protobuf:"varint,2,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12842,11 +13568,13 @@ func (x *TagMark) GetReadSeqId() uint64 {
 	return 0
 }
 
-// MessagePlace names a message.
+// MessagePlace identifies a message by its timeline and SeqId.
 type MessagePlace struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Timeline      string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	SeqId         uint64                 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the timeline that holds the message. It is required.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// seq_id is the SeqId of the message. It must be at least 1.
+	SeqId         uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12895,16 +13623,21 @@ func (x *MessagePlace) GetSeqId() uint64 {
 	return 0
 }
 
-// DialogThreads is the share of collapsed threads in a dialog. Each change of the counts is a change of the dialog.
+// DialogThreads counts the unread replies in the collapsed threads that a user follows in one conversation. Each change
+// of these counts is a change of the dialog.
 type DialogThreads struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How many of Dialog.unread and Dialog.unread_mentions are replies.
-	Unread         uint64 `protobuf:"varint,1,opt,name=unread,proto3" json:"unread,omitempty"`
+	// unread is the part of Dialog.unread that consists of replies.
+	Unread uint64 `protobuf:"varint,1,opt,name=unread,proto3" json:"unread,omitempty"`
+	// unread_mentions is the part of Dialog.unread_mentions that consists of replies.
 	UnreadMentions uint64 `protobuf:"varint,2,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
-	// All replies up to here are read. A read_seq_id raises it, and a main_read_seq_id does not.
+	// read_seq_id is the SeqId up to which the replies of all threads are read, or 0. The read_seq_id of an Ack or a
+	// DialogUpdate raises it, and main_read_seq_id does not.
 	ReadSeqId uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	// The number of threads with unread replies, and the latest 8 of them, without timeline and messages.
-	Count         uint64    `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	// count is the number of followed threads that have unread replies.
+	Count uint64 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	// latest holds up to 8 threads with unread replies, those with the latest replies. Their fields timeline and root are
+	// unset.
 	Latest        []*Thread `protobuf:"bytes,5,rep,name=latest,proto3" json:"latest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12975,24 +13708,35 @@ func (x *DialogThreads) GetLatest() []*Thread {
 	return nil
 }
 
-// Thread is a collapsed thread that a user follows, and that has unread replies.
+// Thread is a user's state in one collapsed thread. Unless ListThreadsRequest.all is set, it is a thread that the user
+// follows and that has unread replies.
 type Thread struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	Timeline       string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	RootSeqId      uint64                 `protobuf:"varint,2,opt,name=root_seq_id,json=rootSeqId,proto3" json:"root_seq_id,omitempty"`
-	Unread         uint64                 `protobuf:"varint,3,opt,name=unread,proto3" json:"unread,omitempty"`
-	UnreadMentions uint64                 `protobuf:"varint,4,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
-	// The oldest and the newest unread reply, and the server time of the latter.
-	FirstUnreadSeqId uint64                 `protobuf:"varint,5,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
-	LastSeqId        uint64                 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	ActiveAt         *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
-	// Only with with_previews. It is absent if the user cannot see it, or if it is archived. The replies can still be read.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// timeline is the id of the conversation. It is empty in DialogThreads.latest.
+	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// root_seq_id is the SeqId of the message that the thread replies to.
+	RootSeqId uint64 `protobuf:"varint,2,opt,name=root_seq_id,json=rootSeqId,proto3" json:"root_seq_id,omitempty"`
+	// unread counts the replies that the user has not read. It is 0 in a listing with all.
+	Unread uint64 `protobuf:"varint,3,opt,name=unread,proto3" json:"unread,omitempty"`
+	// unread_mentions counts the unread replies that mention the user. It is 0 in a listing with all.
+	UnreadMentions uint64 `protobuf:"varint,4,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
+	// first_unread_seq_id is the SeqId of the oldest unread reply. It is 0 in a listing with all.
+	FirstUnreadSeqId uint64 `protobuf:"varint,5,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
+	// last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with all.
+	LastSeqId uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
+	// active_at is the server time of the newest unread reply. It has no meaning in a listing with all.
+	ActiveAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
+	// root is the message that the thread replies to. It is set only if the request has with_previews. It is absent if
+	// the user cannot see the message, or if the message is archived or withheld, but the replies can still be read.
 	Root *Message `protobuf:"bytes,8,opt,name=root,proto3" json:"root,omitempty"`
-	// Only with all: the user's mark in the thread, and whether it follows the thread or has left it.
+	// read_seq_id is the user's read mark in the thread: replies up to this SeqId do not count as unread. It is set only
+	// in a listing with all.
 	ReadSeqId uint64 `protobuf:"varint,9,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	Following bool   `protobuf:"varint,10,opt,name=following,proto3" json:"following,omitempty"`
-	Left      bool   `protobuf:"varint,11,opt,name=left,proto3" json:"left,omitempty"`
-	// The oldest of the unread mentions, or 0.
+	// following is true if the user follows the thread. It is set only in a listing with all.
+	Following bool `protobuf:"varint,10,opt,name=following,proto3" json:"following,omitempty"`
+	// left is true if the user has chosen to stop following the thread. It is set only in a listing with all.
+	Left bool `protobuf:"varint,11,opt,name=left,proto3" json:"left,omitempty"`
+	// next_mention_seq_id is the SeqId of the oldest unread reply that mentions the user, or 0 if there is none.
 	NextMentionSeqId uint64 `protobuf:"varint,12,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -13114,20 +13858,29 @@ func (x *Thread) GetNextMentionSeqId() uint64 {
 
 type ListThreadsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// These two are as in ListDialogsRequest.
-	User   string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// user is the name of the user whose threads to list. It is required. For a user other than itself, the caller needs
+	// the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// prefix restricts the list to the conversations whose ids begin with it. Without it, the list covers all of the
+	// user's conversations.
 	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// Only the threads of this conversation.
+	// timeline restricts the list to the conversation with this id. It is required with all. Without it, the list covers
+	// all conversations with the prefix.
 	Timeline string `protobuf:"bytes,3,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// At most 100; 0 is 20.
+	// page_size is the largest number of threads in the page. The default is 20, and the maximum is 100.
 	PageSize uint32 `protobuf:"varint,4,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// next_page_token of the page before.
-	PageToken    string       `protobuf:"bytes,5,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	Consistency  *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	WithPreviews bool         `protobuf:"varint,7,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
-	// A page ends there, but has at least one thread. At most 4 MiB; 0 is 2 MiB.
+	// page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+	// Without it, the call returns the first page.
+	PageToken string `protobuf:"bytes,5,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	// with_previews adds to each thread its root message. Without it, Thread.root is absent.
+	WithPreviews bool `protobuf:"varint,7,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
+	// max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first thread
+	// that exceeds the limit is still returned.
 	MaxBytes uint32 `protobuf:"varint,8,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	// With timeline: lists each thread that the user follows, has left or has marked, by root and without counts.
+	// all lists every thread that the user follows, has left or has marked as read, in ascending order of the roots and
+	// without counts. It requires timeline. Without it, the call lists only followed threads with unread replies.
 	All           bool `protobuf:"varint,9,opt,name=all,proto3" json:"all,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13227,11 +13980,16 @@ func (x *ListThreadsRequest) GetAll() bool {
 }
 
 type ListThreadsResponse struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Threads []*Thread              `protobuf:"bytes,1,rep,name=threads,proto3" json:"threads,omitempty"`
-	// Empty on the last page.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// threads holds the page, the thread with the latest reply first. With all, it is in ascending order of the roots
+	// instead.
+	Threads []*Thread `protobuf:"bytes,1,rep,name=threads,proto3" json:"threads,omitempty"`
+	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex  uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13297,10 +14055,14 @@ func (x *ListThreadsResponse) GetAppliedIndex() uint64 {
 
 type UpdateBlocksRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The caller, or a user on whose timeline settings/USER the caller has the verb append-as.
+	// user is the name of the user whose list of blocked users changes. It is required. For a user other than itself, the
+	// caller needs the verb append-as on the timeline settings/USER.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	// 1 to 100 other users together, each once. One that is blocked already, or not, is no error. A user can block 1,000.
-	Block         []string `protobuf:"bytes,2,rep,name=block,proto3" json:"block,omitempty"`
+	// block lists other users to block. A user who is already blocked is no error. One call needs 1 to 100 distinct users
+	// in block and unblock together, and a user can block at most 1,000 in total.
+	Block []string `protobuf:"bytes,2,rep,name=block,proto3" json:"block,omitempty"`
+	// unblock lists other users to unblock. A user who is not blocked is no error. One call needs 1 to 100 distinct users
+	// in block and unblock together.
 	Unblock       []string `protobuf:"bytes,3,rep,name=unblock,proto3" json:"unblock,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13358,9 +14120,11 @@ func (x *UpdateBlocksRequest) GetUnblock() []string {
 }
 
 type UpdateBlocksResponse struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Position []byte                 `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
-	// An answer whose applied_index is at least this shows the update.
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// position is an opaque log position. A session read at this position sees this change.
+	Position []byte `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of this change in the Raft log. A response whose applied_index is at least this value
+	// shows the change.
 	AppliedIndex  uint64 `protobuf:"varint,2,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13411,9 +14175,11 @@ func (x *UpdateBlocksResponse) GetAppliedIndex() uint64 {
 }
 
 type ListBlocksRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Consistency   *Consistency           `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// user is the name of the user whose blocked users to list. It is required.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// consistency says how fresh the data must be. Without it, the read is linearizable.
+	Consistency   *Consistency `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -13464,11 +14230,14 @@ func (x *ListBlocksRequest) GetConsistency() *Consistency {
 
 type ListBlocksResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In byte order.
+	// users holds the names of all blocked users, in byte order. It is empty if the user blocks nobody.
 	Users []string `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
-	// The log index of the last change, or 0 if the user has never blocked anybody.
-	Version       uint64 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
-	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	// version is the Raft log index of the list's last change, or 0 if the user has never blocked anybody.
+	Version uint64 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	// position is an opaque log position. A session read at this position sees data that is at least as new as this
+	// response.
+	Position []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
+	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex  uint64 `protobuf:"varint,4,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13532,6 +14301,7 @@ func (x *ListBlocksResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
+// Linearizable selects a linearizable read.
 type Consistency_Linearizable struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -13565,12 +14335,16 @@ func (x *Consistency_Linearizable) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Linearizable.ProtoReflect.Descriptor instead.
 func (*Consistency_Linearizable) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5, 0}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12, 0}
 }
 
+// Session selects a read that waits until the node has reached a position.
 type Consistency_Session struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Position      []byte                 `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// position is the opaque position from an earlier response. The read fails with NOT_CAUGHT_UP if the node does not
+	// reach the position within 5 seconds, and with HISTORY_CHANGED if the position is from another history, as after a
+	// restore. If it is empty, the read does not wait.
+	Position      []byte `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -13602,7 +14376,7 @@ func (x *Consistency_Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Session.ProtoReflect.Descriptor instead.
 func (*Consistency_Session) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5, 1}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12, 1}
 }
 
 func (x *Consistency_Session) GetPosition() []byte {
@@ -13612,10 +14386,11 @@ func (x *Consistency_Session) GetPosition() []byte {
 	return nil
 }
 
+// Local selects a read of the node's own data.
 type Consistency_Local struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// If given, the read fails with STALE when its staleness would exceed
-	// that many milliseconds. A leader then asks a majority first.
+	// max_staleness_millis fails the read with STALE if the node's data may be more than this many milliseconds old. A
+	// leader first tries to confirm with a quorum that it is up to date. Without it, data of any age is accepted.
 	MaxStalenessMillis *uint64 `protobuf:"varint,1,opt,name=max_staleness_millis,json=maxStalenessMillis,proto3,oneof" json:"max_staleness_millis,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
@@ -13648,7 +14423,7 @@ func (x *Consistency_Local) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consistency_Local.ProtoReflect.Descriptor instead.
 func (*Consistency_Local) Descriptor() ([]byte, []int) {
-	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{5, 2}
+	return file_rpc_tidemarkv1_timeline_proto_rawDescGZIP(), []int{12, 2}
 }
 
 func (x *Consistency_Local) GetMaxStalenessMillis() uint64 {
@@ -13716,12 +14491,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x17\n" +
 	"\x15_expected_last_seq_idB\x10\n" +
-	"\x0e_timer_seconds\"B\n" +
-	"\x06FanOut\x12\x1e\n" +
-	"\n" +
-	"recipients\x18\x01 \x01(\bR\n" +
-	"recipients\x12\x18\n" +
-	"\ainboxes\x18\x02 \x03(\tR\ainboxes\"\xd0\x02\n" +
+	"\x0e_timer_seconds\"\xd0\x02\n" +
 	"\x0eAppendResponse\x12\x15\n" +
 	"\x06seq_id\x18\x01 \x01(\x04R\x05seqId\x12;\n" +
 	"\vserver_time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
@@ -13767,21 +14537,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x15with_previous_digests\x18\x11 \x01(\bR\x13withPreviousDigests\x12'\n" +
 	"\x0fwithout_expired\x18\x12 \x01(\bR\x0ewithoutExpiredB\a\n" +
 	"\x05startB\x05\n" +
-	"\x03end\"\xe9\x02\n" +
-	"\vConsistency\x12K\n" +
-	"\flinearizable\x18\x01 \x01(\v2%.tidemark.v1.Consistency.LinearizableH\x00R\flinearizable\x12<\n" +
-	"\asession\x18\x02 \x01(\v2 .tidemark.v1.Consistency.SessionH\x00R\asession\x126\n" +
-	"\x05local\x18\x03 \x01(\v2\x1e.tidemark.v1.Consistency.LocalH\x00R\x05local\x1a\x0e\n" +
-	"\fLinearizable\x1a%\n" +
-	"\aSession\x12\x1a\n" +
-	"\bposition\x18\x01 \x01(\fR\bposition\x1aW\n" +
-	"\x05Local\x125\n" +
-	"\x14max_staleness_millis\x18\x01 \x01(\x04H\x00R\x12maxStalenessMillis\x88\x01\x01B\x17\n" +
-	"\x15_max_staleness_millisB\a\n" +
-	"\x05level\"S\n" +
-	"\aReadAck\x12(\n" +
-	"\x10delivered_seq_id\x18\x01 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
-	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"\xaf\x04\n" +
+	"\x03end\"\xaf\x04\n" +
 	"\fReadResponse\x120\n" +
 	"\bmessages\x18\x01 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12 \n" +
 	"\ffirst_seq_id\x18\x02 \x01(\x04R\n" +
@@ -13800,11 +14556,90 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vnext_seq_id\x18\f \x01(\x04R\tnextSeqId\x12)\n" +
 	"\x10previous_digests\x18\r \x03(\fR\x0fpreviousDigests\x12 \n" +
 	"\folder_seq_id\x18\x0e \x01(\x04R\n" +
-	"olderSeqId\"\x84\x01\n" +
+	"olderSeqId\"\xb5\x02\n" +
+	"\vSyncRequest\x12\x16\n" +
+	"\x06reader\x18\x01 \x01(\tR\x06reader\x12-\n" +
+	"\x04have\x18\x02 \x03(\v2\x19.tidemark.v1.SyncPositionR\x04have\x12(\n" +
+	"\x04acks\x18\x03 \x03(\v2\x14.tidemark.v1.AckItemR\x04acks\x12\x1b\n" +
+	"\tmax_bytes\x18\x04 \x01(\rR\bmaxBytes\x12\x14\n" +
+	"\x05limit\x18\x05 \x01(\rR\x05limit\x12:\n" +
+	"\vconsistency\x18\x06 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12\x1d\n" +
+	"\n" +
+	"page_token\x18\a \x01(\tR\tpageToken\x12'\n" +
+	"\x0fpartial_success\x18\b \x01(\bR\x0epartialSuccess\"\x8d\x03\n" +
+	"\fSyncResponse\x127\n" +
+	"\ttimelines\x18\x01 \x03(\v2\x19.tidemark.v1.SyncTimelineR\ttimelines\x12\x19\n" +
+	"\bhas_more\x18\x02 \x01(\bR\ahasMore\x12&\n" +
+	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\x12\x1a\n" +
+	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\x12)\n" +
+	"\x10staleness_millis\x18\x06 \x01(\x04R\x0fstalenessMillis\x12.\n" +
+	"\ahistory\x18\a \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12;\n" +
+	"\vfailed_acks\x18\b \x03(\v2\x1a.tidemark.v1.TimelineErrorR\n" +
+	"failedAcks\x12(\n" +
+	"\x10failed_ack_count\x18\t \x01(\rR\x0efailedAckCount\"\x84\x01\n" +
 	"\vTailRequest\x12;\n" +
 	"\tsubscribe\x18\x01 \x03(\v2\x1d.tidemark.v1.TailSubscriptionR\tsubscribe\x12 \n" +
 	"\vunsubscribe\x18\x02 \x03(\x04R\vunsubscribe\x12\x16\n" +
-	"\x06credit\x18\x03 \x01(\x04R\x06credit\"\xab\x02\n" +
+	"\x06credit\x18\x03 \x01(\x04R\x06credit\"\x88\x02\n" +
+	"\fTailResponse\x12.\n" +
+	"\x06events\x18\x01 \x03(\v2\x16.tidemark.v1.TailEventR\x06events\x12\x1a\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\x12#\n" +
+	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\x12)\n" +
+	"\x10staleness_millis\x18\x04 \x01(\x04R\x0fstalenessMillis\x12.\n" +
+	"\ahistory\x18\x05 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12,\n" +
+	"\x06shared\x18\x06 \x03(\v2\x14.tidemark.v1.MessageR\x06shared\"\x91\x01\n" +
+	"\n" +
+	"AckRequest\x12\x16\n" +
+	"\x06reader\x18\x01 \x01(\tR\x06reader\x12*\n" +
+	"\x05items\x18\x02 \x03(\v2\x14.tidemark.v1.AckItemR\x05items\x12\x16\n" +
+	"\x06rewind\x18\x03 \x01(\bR\x06rewind\x12'\n" +
+	"\x0fpartial_success\x18\x04 \x01(\bR\x0epartialSuccess\"\x8c\x01\n" +
+	"\vAckResponse\x12-\n" +
+	"\acursors\x18\x01 \x03(\v2\x13.tidemark.v1.CursorR\acursors\x12\x1a\n" +
+	"\bposition\x18\x02 \x01(\fR\bposition\x122\n" +
+	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"B\n" +
+	"\x06FanOut\x12\x1e\n" +
+	"\n" +
+	"recipients\x18\x01 \x01(\bR\n" +
+	"recipients\x12\x18\n" +
+	"\ainboxes\x18\x02 \x03(\tR\ainboxes\"\xe9\x02\n" +
+	"\vConsistency\x12K\n" +
+	"\flinearizable\x18\x01 \x01(\v2%.tidemark.v1.Consistency.LinearizableH\x00R\flinearizable\x12<\n" +
+	"\asession\x18\x02 \x01(\v2 .tidemark.v1.Consistency.SessionH\x00R\asession\x126\n" +
+	"\x05local\x18\x03 \x01(\v2\x1e.tidemark.v1.Consistency.LocalH\x00R\x05local\x1a\x0e\n" +
+	"\fLinearizable\x1a%\n" +
+	"\aSession\x12\x1a\n" +
+	"\bposition\x18\x01 \x01(\fR\bposition\x1aW\n" +
+	"\x05Local\x125\n" +
+	"\x14max_staleness_millis\x18\x01 \x01(\x04H\x00R\x12maxStalenessMillis\x88\x01\x01B\x17\n" +
+	"\x15_max_staleness_millisB\a\n" +
+	"\x05level\"S\n" +
+	"\aReadAck\x12(\n" +
+	"\x10delivered_seq_id\x18\x01 \x01(\x04R\x0edeliveredSeqId\x12\x1e\n" +
+	"\vread_seq_id\x18\x02 \x01(\x04R\treadSeqId\"\xc4\x02\n" +
+	"\fSyncPosition\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\"\n" +
+	"\fafter_seq_id\x18\x02 \x01(\x04H\x00R\n" +
+	"afterSeqId\x12!\n" +
+	"\vfrom_cursor\x18\x03 \x01(\bH\x00R\n" +
+	"fromCursor\x125\n" +
+	"\bpriority\x18\x04 \x01(\x0e2\x19.tidemark.v1.SyncPriorityR\bpriority\x122\n" +
+	"\adigests\x18\x05 \x03(\v2\x18.tidemark.v1.VerifyPointR\adigests\x12,\n" +
+	"\x04only\x18\x06 \x03(\v2\x18.tidemark.v1.SeqIntervalR\x04only\x12/\n" +
+	"\bcatch_up\x18\a \x01(\v2\x14.tidemark.v1.CatchUpR\acatchUpB\a\n" +
+	"\x05start\"\x98\x03\n" +
+	"\fSyncTimeline\x121\n" +
+	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12 \n" +
+	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
+	"afterSeqId\x120\n" +
+	"\bmessages\x18\x03 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12'\n" +
+	"\x0fprevious_digest\x18\x04 \x01(\fR\x0epreviousDigest\x12\x19\n" +
+	"\bhas_more\x18\x05 \x01(\bR\ahasMore\x12)\n" +
+	"\x11trimmed_to_seq_id\x18\x06 \x01(\x04R\x0etrimmedToSeqId\x12+\n" +
+	"\x06cursor\x18\a \x01(\v2\x13.tidemark.v1.CursorR\x06cursor\x121\n" +
+	"\bdiverged\x18\b \x01(\v2\x15.tidemark.v1.DivergedR\bdiverged\x122\n" +
+	"\tcaught_up\x18\t \x01(\v2\x15.tidemark.v1.CaughtUpR\bcaughtUp\"\xab\x02\n" +
 	"\x10TailSubscription\x12\x10\n" +
 	"\x03tag\x18\x01 \x01(\x04R\x03tag\x12\x1a\n" +
 	"\btimeline\x18\x02 \x01(\tR\btimeline\x12\"\n" +
@@ -13816,14 +14651,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"notifyOnly\x122\n" +
 	"\adigests\x18\a \x03(\v2\x18.tidemark.v1.VerifyPointR\adigests\x12\x16\n" +
 	"\x06reader\x18\b \x01(\tR\x06readerB\a\n" +
-	"\x05start\"\x88\x02\n" +
-	"\fTailResponse\x12.\n" +
-	"\x06events\x18\x01 \x03(\v2\x16.tidemark.v1.TailEventR\x06events\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x03 \x01(\x04R\fappliedIndex\x12)\n" +
-	"\x10staleness_millis\x18\x04 \x01(\x04R\x0fstalenessMillis\x12.\n" +
-	"\ahistory\x18\x05 \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12,\n" +
-	"\x06shared\x18\x06 \x03(\v2\x14.tidemark.v1.MessageR\x06shared\"\xa7\x03\n" +
+	"\x05start\"\xa7\x03\n" +
 	"\tTailEvent\x12\x10\n" +
 	"\x03tag\x18\x01 \x01(\x04R\x03tag\x127\n" +
 	"\bmessages\x18\x02 \x01(\v2\x19.tidemark.v1.TailMessagesH\x00R\bmessages\x121\n" +
@@ -13846,56 +14674,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\vTailTrimmed\x12 \n" +
 	"\ffirst_seq_id\x18\x01 \x01(\x04R\n" +
 	"firstSeqId\"\x12\n" +
-	"\x10TailUnsubscribed\"\xb5\x02\n" +
-	"\vSyncRequest\x12\x16\n" +
-	"\x06reader\x18\x01 \x01(\tR\x06reader\x12-\n" +
-	"\x04have\x18\x02 \x03(\v2\x19.tidemark.v1.SyncPositionR\x04have\x12(\n" +
-	"\x04acks\x18\x03 \x03(\v2\x14.tidemark.v1.AckItemR\x04acks\x12\x1b\n" +
-	"\tmax_bytes\x18\x04 \x01(\rR\bmaxBytes\x12\x14\n" +
-	"\x05limit\x18\x05 \x01(\rR\x05limit\x12:\n" +
-	"\vconsistency\x18\x06 \x01(\v2\x18.tidemark.v1.ConsistencyR\vconsistency\x12\x1d\n" +
-	"\n" +
-	"page_token\x18\a \x01(\tR\tpageToken\x12'\n" +
-	"\x0fpartial_success\x18\b \x01(\bR\x0epartialSuccess\"\xc4\x02\n" +
-	"\fSyncPosition\x12\x1a\n" +
-	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\"\n" +
-	"\fafter_seq_id\x18\x02 \x01(\x04H\x00R\n" +
-	"afterSeqId\x12!\n" +
-	"\vfrom_cursor\x18\x03 \x01(\bH\x00R\n" +
-	"fromCursor\x125\n" +
-	"\bpriority\x18\x04 \x01(\x0e2\x19.tidemark.v1.SyncPriorityR\bpriority\x122\n" +
-	"\adigests\x18\x05 \x03(\v2\x18.tidemark.v1.VerifyPointR\adigests\x12,\n" +
-	"\x04only\x18\x06 \x03(\v2\x18.tidemark.v1.SeqIntervalR\x04only\x12/\n" +
-	"\bcatch_up\x18\a \x01(\v2\x14.tidemark.v1.CatchUpR\acatchUpB\a\n" +
-	"\x05start\"\x8d\x03\n" +
-	"\fSyncResponse\x127\n" +
-	"\ttimelines\x18\x01 \x03(\v2\x19.tidemark.v1.SyncTimelineR\ttimelines\x12\x19\n" +
-	"\bhas_more\x18\x02 \x01(\bR\ahasMore\x12&\n" +
-	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\x12\x1a\n" +
-	"\bposition\x18\x04 \x01(\fR\bposition\x12#\n" +
-	"\rapplied_index\x18\x05 \x01(\x04R\fappliedIndex\x12)\n" +
-	"\x10staleness_millis\x18\x06 \x01(\x04R\x0fstalenessMillis\x12.\n" +
-	"\ahistory\x18\a \x01(\v2\x14.tidemark.v1.HistoryR\ahistory\x12;\n" +
-	"\vfailed_acks\x18\b \x03(\v2\x1a.tidemark.v1.TimelineErrorR\n" +
-	"failedAcks\x12(\n" +
-	"\x10failed_ack_count\x18\t \x01(\rR\x0efailedAckCount\"\x98\x03\n" +
-	"\fSyncTimeline\x121\n" +
-	"\btimeline\x18\x01 \x01(\v2\x15.tidemark.v1.TimelineR\btimeline\x12 \n" +
-	"\fafter_seq_id\x18\x02 \x01(\x04R\n" +
-	"afterSeqId\x120\n" +
-	"\bmessages\x18\x03 \x03(\v2\x14.tidemark.v1.MessageR\bmessages\x12'\n" +
-	"\x0fprevious_digest\x18\x04 \x01(\fR\x0epreviousDigest\x12\x19\n" +
-	"\bhas_more\x18\x05 \x01(\bR\ahasMore\x12)\n" +
-	"\x11trimmed_to_seq_id\x18\x06 \x01(\x04R\x0etrimmedToSeqId\x12+\n" +
-	"\x06cursor\x18\a \x01(\v2\x13.tidemark.v1.CursorR\x06cursor\x121\n" +
-	"\bdiverged\x18\b \x01(\v2\x15.tidemark.v1.DivergedR\bdiverged\x122\n" +
-	"\tcaught_up\x18\t \x01(\v2\x15.tidemark.v1.CaughtUpR\bcaughtUp\"\x91\x01\n" +
-	"\n" +
-	"AckRequest\x12\x16\n" +
-	"\x06reader\x18\x01 \x01(\tR\x06reader\x12*\n" +
-	"\x05items\x18\x02 \x03(\v2\x14.tidemark.v1.AckItemR\x05items\x12\x16\n" +
-	"\x06rewind\x18\x03 \x01(\bR\x06rewind\x12'\n" +
-	"\x0fpartial_success\x18\x04 \x01(\bR\x0epartialSuccess\"\xff\x01\n" +
+	"\x10TailUnsubscribed\"\xff\x01\n" +
 	"\aAckItem\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12-\n" +
 	"\x10delivered_seq_id\x18\x02 \x01(\x04H\x00R\x0edeliveredSeqId\x88\x01\x01\x12#\n" +
@@ -13905,11 +14684,7 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x10main_read_seq_id\x18\x05 \x01(\x04R\rmainReadSeqIdB\x13\n" +
 	"\x11_delivered_seq_idB\x0e\n" +
 	"\f_read_seq_idB\x0f\n" +
-	"\r_floor_seq_id\"\x8c\x01\n" +
-	"\vAckResponse\x12-\n" +
-	"\acursors\x18\x01 \x03(\v2\x13.tidemark.v1.CursorR\acursors\x12\x1a\n" +
-	"\bposition\x18\x02 \x01(\fR\bposition\x122\n" +
-	"\x06failed\x18\x03 \x03(\v2\x1a.tidemark.v1.TimelineErrorR\x06failed\"\xbb\x04\n" +
+	"\r_floor_seq_id\"\xbb\x04\n" +
 	"\x06Cursor\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12(\n" +
@@ -14818,16 +15593,16 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x15DIRECTION_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11DIRECTION_FORWARD\x10\x01\x12\x16\n" +
 	"\x12DIRECTION_BACKWARD\x10\x02*v\n" +
-	"\fTailPriority\x12\x1d\n" +
-	"\x19TAIL_PRIORITY_UNSPECIFIED\x10\x00\x12\x18\n" +
-	"\x14TAIL_PRIORITY_NORMAL\x10\x01\x12\x16\n" +
-	"\x12TAIL_PRIORITY_HIGH\x10\x02\x12\x15\n" +
-	"\x11TAIL_PRIORITY_LOW\x10\x03*v\n" +
 	"\fSyncPriority\x12\x1d\n" +
 	"\x19SYNC_PRIORITY_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14SYNC_PRIORITY_NORMAL\x10\x01\x12\x16\n" +
 	"\x12SYNC_PRIORITY_HIGH\x10\x02\x12\x15\n" +
-	"\x11SYNC_PRIORITY_LOW\x10\x03*F\n" +
+	"\x11SYNC_PRIORITY_LOW\x10\x03*v\n" +
+	"\fTailPriority\x12\x1d\n" +
+	"\x19TAIL_PRIORITY_UNSPECIFIED\x10\x00\x12\x18\n" +
+	"\x14TAIL_PRIORITY_NORMAL\x10\x01\x12\x16\n" +
+	"\x12TAIL_PRIORITY_HIGH\x10\x02\x12\x15\n" +
+	"\x11TAIL_PRIORITY_LOW\x10\x03*F\n" +
 	"\vCursorOrder\x12\x1c\n" +
 	"\x18CURSOR_ORDER_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15CURSOR_ORDER_ACTIVITY\x10\x01*\x8d\x01\n" +
@@ -14873,9 +15648,9 @@ const file_rpc_tidemarkv1_timeline_proto_rawDesc = "" +
 	"\x0eATTENTION_NONE\x10\x032\xd9\x16\n" +
 	"\x0fTimelineService\x12A\n" +
 	"\x06Append\x12\x1a.tidemark.v1.AppendRequest\x1a\x1b.tidemark.v1.AppendResponse\x12;\n" +
-	"\x04Read\x12\x18.tidemark.v1.ReadRequest\x1a\x19.tidemark.v1.ReadResponse\x12?\n" +
-	"\x04Tail\x12\x18.tidemark.v1.TailRequest\x1a\x19.tidemark.v1.TailResponse(\x010\x01\x12;\n" +
-	"\x04Sync\x12\x18.tidemark.v1.SyncRequest\x1a\x19.tidemark.v1.SyncResponse\x128\n" +
+	"\x04Read\x12\x18.tidemark.v1.ReadRequest\x1a\x19.tidemark.v1.ReadResponse\x12;\n" +
+	"\x04Sync\x12\x18.tidemark.v1.SyncRequest\x1a\x19.tidemark.v1.SyncResponse\x12?\n" +
+	"\x04Tail\x12\x18.tidemark.v1.TailRequest\x1a\x19.tidemark.v1.TailResponse(\x010\x01\x128\n" +
 	"\x03Ack\x12\x17.tidemark.v1.AckRequest\x1a\x18.tidemark.v1.AckResponse\x12P\n" +
 	"\vAppendBatch\x12\x1f.tidemark.v1.AppendBatchRequest\x1a .tidemark.v1.AppendBatchResponse\x12W\n" +
 	"\fAppendStream\x12 .tidemark.v1.AppendStreamRequest\x1a!.tidemark.v1.AppendStreamResponse(\x010\x01\x128\n" +
@@ -14927,8 +15702,8 @@ var file_rpc_tidemarkv1_timeline_proto_enumTypes = make([]protoimpl.EnumInfo, 10
 var file_rpc_tidemarkv1_timeline_proto_msgTypes = make([]protoimpl.MessageInfo, 157)
 var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Direction)(0),                   // 0: tidemark.v1.Direction
-	(TailPriority)(0),                // 1: tidemark.v1.TailPriority
-	(SyncPriority)(0),                // 2: tidemark.v1.SyncPriority
+	(SyncPriority)(0),                // 1: tidemark.v1.SyncPriority
+	(TailPriority)(0),                // 2: tidemark.v1.TailPriority
 	(CursorOrder)(0),                 // 3: tidemark.v1.CursorOrder
 	(ParticipantRole)(0),             // 4: tidemark.v1.ParticipantRole
 	(UserErasureState)(0),            // 5: tidemark.v1.UserErasureState
@@ -14938,28 +15713,28 @@ var file_rpc_tidemarkv1_timeline_proto_goTypes = []any{
 	(Attention)(0),                   // 9: tidemark.v1.Attention
 	(*Message)(nil),                  // 10: tidemark.v1.Message
 	(*AppendRequest)(nil),            // 11: tidemark.v1.AppendRequest
-	(*FanOut)(nil),                   // 12: tidemark.v1.FanOut
-	(*AppendResponse)(nil),           // 13: tidemark.v1.AppendResponse
-	(*ReadRequest)(nil),              // 14: tidemark.v1.ReadRequest
-	(*Consistency)(nil),              // 15: tidemark.v1.Consistency
-	(*ReadAck)(nil),                  // 16: tidemark.v1.ReadAck
-	(*ReadResponse)(nil),             // 17: tidemark.v1.ReadResponse
-	(*TailRequest)(nil),              // 18: tidemark.v1.TailRequest
-	(*TailSubscription)(nil),         // 19: tidemark.v1.TailSubscription
-	(*TailResponse)(nil),             // 20: tidemark.v1.TailResponse
-	(*TailEvent)(nil),                // 21: tidemark.v1.TailEvent
-	(*TailMessages)(nil),             // 22: tidemark.v1.TailMessages
-	(*TailNotice)(nil),               // 23: tidemark.v1.TailNotice
-	(*TailCaughtUp)(nil),             // 24: tidemark.v1.TailCaughtUp
-	(*TailTrimmed)(nil),              // 25: tidemark.v1.TailTrimmed
-	(*TailUnsubscribed)(nil),         // 26: tidemark.v1.TailUnsubscribed
-	(*SyncRequest)(nil),              // 27: tidemark.v1.SyncRequest
-	(*SyncPosition)(nil),             // 28: tidemark.v1.SyncPosition
-	(*SyncResponse)(nil),             // 29: tidemark.v1.SyncResponse
-	(*SyncTimeline)(nil),             // 30: tidemark.v1.SyncTimeline
-	(*AckRequest)(nil),               // 31: tidemark.v1.AckRequest
-	(*AckItem)(nil),                  // 32: tidemark.v1.AckItem
-	(*AckResponse)(nil),              // 33: tidemark.v1.AckResponse
+	(*AppendResponse)(nil),           // 12: tidemark.v1.AppendResponse
+	(*ReadRequest)(nil),              // 13: tidemark.v1.ReadRequest
+	(*ReadResponse)(nil),             // 14: tidemark.v1.ReadResponse
+	(*SyncRequest)(nil),              // 15: tidemark.v1.SyncRequest
+	(*SyncResponse)(nil),             // 16: tidemark.v1.SyncResponse
+	(*TailRequest)(nil),              // 17: tidemark.v1.TailRequest
+	(*TailResponse)(nil),             // 18: tidemark.v1.TailResponse
+	(*AckRequest)(nil),               // 19: tidemark.v1.AckRequest
+	(*AckResponse)(nil),              // 20: tidemark.v1.AckResponse
+	(*FanOut)(nil),                   // 21: tidemark.v1.FanOut
+	(*Consistency)(nil),              // 22: tidemark.v1.Consistency
+	(*ReadAck)(nil),                  // 23: tidemark.v1.ReadAck
+	(*SyncPosition)(nil),             // 24: tidemark.v1.SyncPosition
+	(*SyncTimeline)(nil),             // 25: tidemark.v1.SyncTimeline
+	(*TailSubscription)(nil),         // 26: tidemark.v1.TailSubscription
+	(*TailEvent)(nil),                // 27: tidemark.v1.TailEvent
+	(*TailMessages)(nil),             // 28: tidemark.v1.TailMessages
+	(*TailNotice)(nil),               // 29: tidemark.v1.TailNotice
+	(*TailCaughtUp)(nil),             // 30: tidemark.v1.TailCaughtUp
+	(*TailTrimmed)(nil),              // 31: tidemark.v1.TailTrimmed
+	(*TailUnsubscribed)(nil),         // 32: tidemark.v1.TailUnsubscribed
+	(*AckItem)(nil),                  // 33: tidemark.v1.AckItem
 	(*Cursor)(nil),                   // 34: tidemark.v1.Cursor
 	(*Timeline)(nil),                 // 35: tidemark.v1.Timeline
 	(*Gap)(nil),                      // 36: tidemark.v1.Gap
@@ -15108,7 +15883,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	36,  // 8: tidemark.v1.Message.gap:type_name -> tidemark.v1.Gap
 	156, // 9: tidemark.v1.AppendRequest.attributes:type_name -> tidemark.v1.AppendRequest.AttributesEntry
 	167, // 10: tidemark.v1.AppendRequest.client_time:type_name -> google.protobuf.Timestamp
-	12,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
+	21,  // 11: tidemark.v1.AppendRequest.fan_out:type_name -> tidemark.v1.FanOut
 	167, // 12: tidemark.v1.AppendRequest.expires_at:type_name -> google.protobuf.Timestamp
 	167, // 13: tidemark.v1.AppendResponse.server_time:type_name -> google.protobuf.Timestamp
 	167, // 14: tidemark.v1.ReadRequest.from_time:type_name -> google.protobuf.Timestamp
@@ -15116,46 +15891,46 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	167, // 16: tidemark.v1.ReadRequest.from_client_time:type_name -> google.protobuf.Timestamp
 	167, // 17: tidemark.v1.ReadRequest.to_client_time:type_name -> google.protobuf.Timestamp
 	0,   // 18: tidemark.v1.ReadRequest.direction:type_name -> tidemark.v1.Direction
-	15,  // 19: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
-	16,  // 20: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
-	157, // 21: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
-	158, // 22: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
-	159, // 23: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
-	10,  // 24: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
-	35,  // 25: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
-	143, // 26: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
-	19,  // 27: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
-	1,   // 28: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
-	60,  // 29: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
-	21,  // 30: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
-	52,  // 31: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
-	10,  // 32: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
-	22,  // 33: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
-	23,  // 34: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
-	24,  // 35: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
-	25,  // 36: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
-	44,  // 37: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
-	26,  // 38: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
-	62,  // 39: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
-	10,  // 40: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
-	28,  // 41: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
-	32,  // 42: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
-	15,  // 43: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
-	2,   // 44: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
-	60,  // 45: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
-	57,  // 46: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
-	55,  // 47: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
-	30,  // 48: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
-	52,  // 49: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
-	45,  // 50: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
-	35,  // 51: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
-	10,  // 52: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
-	34,  // 53: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
-	58,  // 54: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
-	56,  // 55: tidemark.v1.SyncTimeline.caught_up:type_name -> tidemark.v1.CaughtUp
-	32,  // 56: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
-	34,  // 57: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
-	45,  // 58: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	22,  // 19: tidemark.v1.ReadRequest.consistency:type_name -> tidemark.v1.Consistency
+	23,  // 20: tidemark.v1.ReadRequest.ack:type_name -> tidemark.v1.ReadAck
+	10,  // 21: tidemark.v1.ReadResponse.messages:type_name -> tidemark.v1.Message
+	35,  // 22: tidemark.v1.ReadResponse.timeline:type_name -> tidemark.v1.Timeline
+	143, // 23: tidemark.v1.ReadResponse.summaries:type_name -> tidemark.v1.MessageSummary
+	24,  // 24: tidemark.v1.SyncRequest.have:type_name -> tidemark.v1.SyncPosition
+	33,  // 25: tidemark.v1.SyncRequest.acks:type_name -> tidemark.v1.AckItem
+	22,  // 26: tidemark.v1.SyncRequest.consistency:type_name -> tidemark.v1.Consistency
+	25,  // 27: tidemark.v1.SyncResponse.timelines:type_name -> tidemark.v1.SyncTimeline
+	52,  // 28: tidemark.v1.SyncResponse.history:type_name -> tidemark.v1.History
+	45,  // 29: tidemark.v1.SyncResponse.failed_acks:type_name -> tidemark.v1.TimelineError
+	26,  // 30: tidemark.v1.TailRequest.subscribe:type_name -> tidemark.v1.TailSubscription
+	27,  // 31: tidemark.v1.TailResponse.events:type_name -> tidemark.v1.TailEvent
+	52,  // 32: tidemark.v1.TailResponse.history:type_name -> tidemark.v1.History
+	10,  // 33: tidemark.v1.TailResponse.shared:type_name -> tidemark.v1.Message
+	33,  // 34: tidemark.v1.AckRequest.items:type_name -> tidemark.v1.AckItem
+	34,  // 35: tidemark.v1.AckResponse.cursors:type_name -> tidemark.v1.Cursor
+	45,  // 36: tidemark.v1.AckResponse.failed:type_name -> tidemark.v1.TimelineError
+	157, // 37: tidemark.v1.Consistency.linearizable:type_name -> tidemark.v1.Consistency.Linearizable
+	158, // 38: tidemark.v1.Consistency.session:type_name -> tidemark.v1.Consistency.Session
+	159, // 39: tidemark.v1.Consistency.local:type_name -> tidemark.v1.Consistency.Local
+	1,   // 40: tidemark.v1.SyncPosition.priority:type_name -> tidemark.v1.SyncPriority
+	60,  // 41: tidemark.v1.SyncPosition.digests:type_name -> tidemark.v1.VerifyPoint
+	57,  // 42: tidemark.v1.SyncPosition.only:type_name -> tidemark.v1.SeqInterval
+	55,  // 43: tidemark.v1.SyncPosition.catch_up:type_name -> tidemark.v1.CatchUp
+	35,  // 44: tidemark.v1.SyncTimeline.timeline:type_name -> tidemark.v1.Timeline
+	10,  // 45: tidemark.v1.SyncTimeline.messages:type_name -> tidemark.v1.Message
+	34,  // 46: tidemark.v1.SyncTimeline.cursor:type_name -> tidemark.v1.Cursor
+	58,  // 47: tidemark.v1.SyncTimeline.diverged:type_name -> tidemark.v1.Diverged
+	56,  // 48: tidemark.v1.SyncTimeline.caught_up:type_name -> tidemark.v1.CaughtUp
+	2,   // 49: tidemark.v1.TailSubscription.priority:type_name -> tidemark.v1.TailPriority
+	60,  // 50: tidemark.v1.TailSubscription.digests:type_name -> tidemark.v1.VerifyPoint
+	28,  // 51: tidemark.v1.TailEvent.messages:type_name -> tidemark.v1.TailMessages
+	29,  // 52: tidemark.v1.TailEvent.notice:type_name -> tidemark.v1.TailNotice
+	30,  // 53: tidemark.v1.TailEvent.caught_up:type_name -> tidemark.v1.TailCaughtUp
+	31,  // 54: tidemark.v1.TailEvent.trimmed:type_name -> tidemark.v1.TailTrimmed
+	44,  // 55: tidemark.v1.TailEvent.error:type_name -> tidemark.v1.Error
+	32,  // 56: tidemark.v1.TailEvent.unsubscribed:type_name -> tidemark.v1.TailUnsubscribed
+	62,  // 57: tidemark.v1.TailEvent.entries:type_name -> tidemark.v1.TailEntries
+	10,  // 58: tidemark.v1.TailMessages.messages:type_name -> tidemark.v1.Message
 	167, // 59: tidemark.v1.Cursor.updated_at:type_name -> google.protobuf.Timestamp
 	167, // 60: tidemark.v1.Cursor.last_server_time:type_name -> google.protobuf.Timestamp
 	67,  // 61: tidemark.v1.Cursor.preview:type_name -> tidemark.v1.Preview
@@ -15166,7 +15941,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	167, // 66: tidemark.v1.Revision.time:type_name -> google.protobuf.Timestamp
 	11,  // 67: tidemark.v1.AppendBatchRequest.items:type_name -> tidemark.v1.AppendRequest
 	43,  // 68: tidemark.v1.AppendBatchResponse.results:type_name -> tidemark.v1.AppendBatchResult
-	13,  // 69: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
+	12,  // 69: tidemark.v1.AppendBatchResult.response:type_name -> tidemark.v1.AppendResponse
 	44,  // 70: tidemark.v1.AppendBatchResult.error:type_name -> tidemark.v1.Error
 	161, // 71: tidemark.v1.Error.metadata:type_name -> tidemark.v1.Error.MetadataEntry
 	44,  // 72: tidemark.v1.TimelineError.error:type_name -> tidemark.v1.Error
@@ -15174,18 +15949,18 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	47,  // 74: tidemark.v1.AppendStreamRequest.frame:type_name -> tidemark.v1.AppendFrame
 	48,  // 75: tidemark.v1.AppendFrame.appends:type_name -> tidemark.v1.FramedAppend
 	49,  // 76: tidemark.v1.FramedAppend.attributes:type_name -> tidemark.v1.FramedAttribute
-	13,  // 77: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
+	12,  // 77: tidemark.v1.AppendStreamResponse.response:type_name -> tidemark.v1.AppendResponse
 	44,  // 78: tidemark.v1.AppendStreamResponse.error:type_name -> tidemark.v1.Error
 	51,  // 79: tidemark.v1.AppendStreamResponse.outcomes:type_name -> tidemark.v1.AppendOutcome
 	44,  // 80: tidemark.v1.AppendOutcome.error:type_name -> tidemark.v1.Error
-	15,  // 81: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 81: tidemark.v1.GetRequest.consistency:type_name -> tidemark.v1.Consistency
 	10,  // 82: tidemark.v1.GetResponse.message:type_name -> tidemark.v1.Message
 	167, // 83: tidemark.v1.CatchUp.newest_stored:type_name -> google.protobuf.Timestamp
 	60,  // 84: tidemark.v1.VerifyRequest.points:type_name -> tidemark.v1.VerifyPoint
-	15,  // 85: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 85: tidemark.v1.VerifyRequest.consistency:type_name -> tidemark.v1.Consistency
 	35,  // 86: tidemark.v1.VerifyResponse.timeline:type_name -> tidemark.v1.Timeline
 	63,  // 87: tidemark.v1.TailEntries.entries:type_name -> tidemark.v1.TailEntry
-	15,  // 88: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 88: tidemark.v1.ChangesRequest.consistency:type_name -> tidemark.v1.Consistency
 	66,  // 89: tidemark.v1.ChangesResponse.changes:type_name -> tidemark.v1.Change
 	52,  // 90: tidemark.v1.ChangesResponse.history:type_name -> tidemark.v1.History
 	10,  // 91: tidemark.v1.Change.appended:type_name -> tidemark.v1.Message
@@ -15196,7 +15971,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	10,  // 96: tidemark.v1.Preview.newest:type_name -> tidemark.v1.Message
 	162, // 97: tidemark.v1.Preview.attributes:type_name -> tidemark.v1.Preview.AttributesEntry
 	4,   // 98: tidemark.v1.Preview.role:type_name -> tidemark.v1.ParticipantRole
-	15,  // 99: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 99: tidemark.v1.ListCursorsRequest.consistency:type_name -> tidemark.v1.Consistency
 	3,   // 100: tidemark.v1.ListCursorsRequest.order:type_name -> tidemark.v1.CursorOrder
 	34,  // 101: tidemark.v1.ListCursorsResponse.cursors:type_name -> tidemark.v1.Cursor
 	52,  // 102: tidemark.v1.ListCursorsResponse.history:type_name -> tidemark.v1.History
@@ -15204,7 +15979,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	72,  // 104: tidemark.v1.ListCursorsResponse.receipt_counts:type_name -> tidemark.v1.ReceiptCounts
 	73,  // 105: tidemark.v1.ReceiptCounts.read:type_name -> tidemark.v1.ReadCount
 	74,  // 106: tidemark.v1.ReceiptCounts.highest:type_name -> tidemark.v1.UserMarks
-	15,  // 107: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 107: tidemark.v1.ListRecipientsRequest.consistency:type_name -> tidemark.v1.Consistency
 	4,   // 108: tidemark.v1.Participant.role:type_name -> tidemark.v1.ParticipantRole
 	167, // 109: tidemark.v1.Participant.joined_at:type_name -> google.protobuf.Timestamp
 	81,  // 110: tidemark.v1.Conversation.reaction_limits:type_name -> tidemark.v1.ReactionLimits
@@ -15213,8 +15988,8 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	11,  // 113: tidemark.v1.SetParticipantsRequest.message:type_name -> tidemark.v1.AppendRequest
 	81,  // 114: tidemark.v1.SetParticipantsRequest.reaction_limits:type_name -> tidemark.v1.ReactionLimits
 	80,  // 115: tidemark.v1.SetParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
-	13,  // 116: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
-	15,  // 117: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
+	12,  // 116: tidemark.v1.SetParticipantsResponse.message:type_name -> tidemark.v1.AppendResponse
+	22,  // 117: tidemark.v1.ListParticipantsRequest.consistency:type_name -> tidemark.v1.Consistency
 	79,  // 118: tidemark.v1.ListParticipantsResponse.participants:type_name -> tidemark.v1.Participant
 	80,  // 119: tidemark.v1.ListParticipantsResponse.conversation:type_name -> tidemark.v1.Conversation
 	87,  // 120: tidemark.v1.ListParticipantsResponse.kept_deletions:type_name -> tidemark.v1.KeptDeletion
@@ -15250,12 +16025,12 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	10,  // 150: tidemark.v1.ImportRequest.trimmed:type_name -> tidemark.v1.Message
 	115, // 151: tidemark.v1.ImportRequest.marks:type_name -> tidemark.v1.ImportedMarks
 	35,  // 152: tidemark.v1.ImportResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 153: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 153: tidemark.v1.ListPoliciesRequest.consistency:type_name -> tidemark.v1.Consistency
 	110, // 154: tidemark.v1.ListPoliciesResponse.policies:type_name -> tidemark.v1.Policy
 	35,  // 155: tidemark.v1.DeleteTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 156: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 156: tidemark.v1.GetTimelineRequest.consistency:type_name -> tidemark.v1.Consistency
 	35,  // 157: tidemark.v1.GetTimelineResponse.timeline:type_name -> tidemark.v1.Timeline
-	15,  // 158: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 158: tidemark.v1.ListTimelinesRequest.consistency:type_name -> tidemark.v1.Consistency
 	7,   // 159: tidemark.v1.ListTimelinesRequest.order:type_name -> tidemark.v1.TimelineOrder
 	35,  // 160: tidemark.v1.ListTimelinesResponse.timelines:type_name -> tidemark.v1.Timeline
 	4,   // 161: tidemark.v1.Dialog.role:type_name -> tidemark.v1.ParticipantRole
@@ -15273,16 +16048,16 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	8,   // 173: tidemark.v1.DialogUpdate.notification_level:type_name -> tidemark.v1.NotificationLevel
 	127, // 174: tidemark.v1.UpdateDialogsRequest.updates:type_name -> tidemark.v1.DialogUpdate
 	45,  // 175: tidemark.v1.UpdateDialogsResponse.failed:type_name -> tidemark.v1.TimelineError
-	15,  // 176: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 176: tidemark.v1.ListDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
 	125, // 177: tidemark.v1.ListDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
 	126, // 178: tidemark.v1.ListDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
 	52,  // 179: tidemark.v1.ListDialogsResponse.history:type_name -> tidemark.v1.History
-	15,  // 180: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 180: tidemark.v1.SyncDialogsRequest.consistency:type_name -> tidemark.v1.Consistency
 	125, // 181: tidemark.v1.SyncDialogsResponse.dialogs:type_name -> tidemark.v1.Dialog
 	126, // 182: tidemark.v1.SyncDialogsResponse.totals:type_name -> tidemark.v1.UnreadTotals
 	52,  // 183: tidemark.v1.SyncDialogsResponse.history:type_name -> tidemark.v1.History
 	135, // 184: tidemark.v1.GetUnreadRequest.users:type_name -> tidemark.v1.UnreadQuery
-	15,  // 185: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 185: tidemark.v1.GetUnreadRequest.consistency:type_name -> tidemark.v1.Consistency
 	146, // 186: tidemark.v1.UnreadQuery.messages:type_name -> tidemark.v1.MessagePlace
 	137, // 187: tidemark.v1.GetUnreadResponse.users:type_name -> tidemark.v1.UserUnread
 	52,  // 188: tidemark.v1.GetUnreadResponse.history:type_name -> tidemark.v1.History
@@ -15290,7 +16065,7 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	138, // 190: tidemark.v1.UserUnread.timelines:type_name -> tidemark.v1.Progress
 	9,   // 191: tidemark.v1.UserUnread.messages:type_name -> tidemark.v1.Attention
 	8,   // 192: tidemark.v1.Progress.notification_level:type_name -> tidemark.v1.NotificationLevel
-	15,  // 193: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 193: tidemark.v1.CountTagsRequest.consistency:type_name -> tidemark.v1.Consistency
 	142, // 194: tidemark.v1.CountTagsResponse.counts:type_name -> tidemark.v1.TagCount
 	143, // 195: tidemark.v1.CountTagsResponse.summaries:type_name -> tidemark.v1.MessageSummary
 	144, // 196: tidemark.v1.MessageSummary.reactions:type_name -> tidemark.v1.ReactionCount
@@ -15298,14 +16073,14 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	148, // 198: tidemark.v1.DialogThreads.latest:type_name -> tidemark.v1.Thread
 	167, // 199: tidemark.v1.Thread.active_at:type_name -> google.protobuf.Timestamp
 	10,  // 200: tidemark.v1.Thread.root:type_name -> tidemark.v1.Message
-	15,  // 201: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 201: tidemark.v1.ListThreadsRequest.consistency:type_name -> tidemark.v1.Consistency
 	148, // 202: tidemark.v1.ListThreadsResponse.threads:type_name -> tidemark.v1.Thread
-	15,  // 203: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
+	22,  // 203: tidemark.v1.ListBlocksRequest.consistency:type_name -> tidemark.v1.Consistency
 	11,  // 204: tidemark.v1.TimelineService.Append:input_type -> tidemark.v1.AppendRequest
-	14,  // 205: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
-	18,  // 206: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
-	27,  // 207: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
-	31,  // 208: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
+	13,  // 205: tidemark.v1.TimelineService.Read:input_type -> tidemark.v1.ReadRequest
+	15,  // 206: tidemark.v1.TimelineService.Sync:input_type -> tidemark.v1.SyncRequest
+	17,  // 207: tidemark.v1.TimelineService.Tail:input_type -> tidemark.v1.TailRequest
+	19,  // 208: tidemark.v1.TimelineService.Ack:input_type -> tidemark.v1.AckRequest
 	41,  // 209: tidemark.v1.TimelineService.AppendBatch:input_type -> tidemark.v1.AppendBatchRequest
 	46,  // 210: tidemark.v1.TimelineService.AppendStream:input_type -> tidemark.v1.AppendStreamRequest
 	53,  // 211: tidemark.v1.TimelineService.Get:input_type -> tidemark.v1.GetRequest
@@ -15338,11 +16113,11 @@ var file_rpc_tidemarkv1_timeline_proto_depIdxs = []int32{
 	114, // 238: tidemark.v1.TimelineService.Import:input_type -> tidemark.v1.ImportRequest
 	121, // 239: tidemark.v1.TimelineService.GetTimeline:input_type -> tidemark.v1.GetTimelineRequest
 	123, // 240: tidemark.v1.TimelineService.ListTimelines:input_type -> tidemark.v1.ListTimelinesRequest
-	13,  // 241: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
-	17,  // 242: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
-	20,  // 243: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
-	29,  // 244: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
-	33,  // 245: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
+	12,  // 241: tidemark.v1.TimelineService.Append:output_type -> tidemark.v1.AppendResponse
+	14,  // 242: tidemark.v1.TimelineService.Read:output_type -> tidemark.v1.ReadResponse
+	16,  // 243: tidemark.v1.TimelineService.Sync:output_type -> tidemark.v1.SyncResponse
+	18,  // 244: tidemark.v1.TimelineService.Tail:output_type -> tidemark.v1.TailResponse
+	20,  // 245: tidemark.v1.TimelineService.Ack:output_type -> tidemark.v1.AckResponse
 	42,  // 246: tidemark.v1.TimelineService.AppendBatch:output_type -> tidemark.v1.AppendBatchResponse
 	50,  // 247: tidemark.v1.TimelineService.AppendStream:output_type -> tidemark.v1.AppendStreamResponse
 	54,  // 248: tidemark.v1.TimelineService.Get:output_type -> tidemark.v1.GetResponse
@@ -15388,8 +16163,8 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		return
 	}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[1].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[3].OneofWrappers = []any{}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[4].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[2].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[3].OneofWrappers = []any{
 		(*ReadRequest_FromSeqId)(nil),
 		(*ReadRequest_BeforeSeqId)(nil),
 		(*ReadRequest_Newest)(nil),
@@ -15400,16 +16175,20 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*ReadRequest_ToTime)(nil),
 		(*ReadRequest_ToMessageId)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[5].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[12].OneofWrappers = []any{
 		(*Consistency_Linearizable_)(nil),
 		(*Consistency_Session_)(nil),
 		(*Consistency_Local_)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[9].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[14].OneofWrappers = []any{
+		(*SyncPosition_AfterSeqId)(nil),
+		(*SyncPosition_FromCursor)(nil),
+	}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[16].OneofWrappers = []any{
 		(*TailSubscription_AfterSeqId)(nil),
 		(*TailSubscription_Newest)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[11].OneofWrappers = []any{
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[17].OneofWrappers = []any{
 		(*TailEvent_Messages)(nil),
 		(*TailEvent_Notice)(nil),
 		(*TailEvent_CaughtUp)(nil),
@@ -15417,11 +16196,7 @@ func file_rpc_tidemarkv1_timeline_proto_init() {
 		(*TailEvent_Error)(nil),
 		(*TailEvent_Unsubscribed)(nil),
 	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[18].OneofWrappers = []any{
-		(*SyncPosition_AfterSeqId)(nil),
-		(*SyncPosition_FromCursor)(nil),
-	}
-	file_rpc_tidemarkv1_timeline_proto_msgTypes[22].OneofWrappers = []any{}
+	file_rpc_tidemarkv1_timeline_proto_msgTypes[23].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[24].OneofWrappers = []any{}
 	file_rpc_tidemarkv1_timeline_proto_msgTypes[33].OneofWrappers = []any{
 		(*AppendBatchResult_Response)(nil),

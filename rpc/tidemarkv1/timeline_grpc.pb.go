@@ -23,8 +23,8 @@ const _ = grpc.SupportPackageIsVersion9
 const (
 	TimelineService_Append_FullMethodName           = "/tidemark.v1.TimelineService/Append"
 	TimelineService_Read_FullMethodName             = "/tidemark.v1.TimelineService/Read"
-	TimelineService_Tail_FullMethodName             = "/tidemark.v1.TimelineService/Tail"
 	TimelineService_Sync_FullMethodName             = "/tidemark.v1.TimelineService/Sync"
+	TimelineService_Tail_FullMethodName             = "/tidemark.v1.TimelineService/Tail"
 	TimelineService_Ack_FullMethodName              = "/tidemark.v1.TimelineService/Ack"
 	TimelineService_AppendBatch_FullMethodName      = "/tidemark.v1.TimelineService/AppendBatch"
 	TimelineService_AppendStream_FullMethodName     = "/tidemark.v1.TimelineService/AppendStream"
@@ -64,121 +64,143 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// TimelineService is what frontends call. A frontend needs the first five calls: Append, Read, Tail, Sync and Ack.
-// Every method can be called on any node: a follower forwards writes to the leader.
+// TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
+// calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
 //
-// Errors carry a google.rpc.ErrorInfo with domain "tidemark" and a stable reason;
-// docs/errors.md says for each what was done and whether to retry.
+// Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
+// participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
+// a grant gives to a caller. See docs/reference/glossary.md for all terms.
 //
-// Any call can carry the position of an earlier reply as the metadata
-// "tidemark-if-history-of-bin". It is refused with HISTORY_CHANGED, and changes nothing,
-// unless the cluster is still in the history of that position.
+// In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
+// one of several alternatives.
+//
+// An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
+// docs/errors.md says whether the call took effect and whether to retry.
+//
+// Any call can carry the position of an earlier response in the metadata "tidemark-if-history-of-bin". If the cluster
+// is no longer in the history of that position, as after a restore, the call fails with HISTORY_CHANGED and changes
+// nothing.
 type TimelineServiceClient interface {
-	// Append adds one message. It is exactly-once per (timeline, message_id).
+	// Append adds one message to the end of a timeline. It is idempotent: a retry with the same timeline and message_id
+	// returns the first result, and adds nothing.
 	Append(ctx context.Context, in *AppendRequest, opts ...grpc.CallOption) (*AppendResponse, error)
-	// Read returns one page of a timeline. A backward read has the messages that a screen draws, and a forward read has
-	// the log.
+	// Read returns one page of a timeline. By default, a forward read returns every entry, including the entries that
+	// record edits and reactions, and a backward read returns only the messages that a chat screen shows. See
+	// docs/reference/calls.md for the rules of pages.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (*ReadResponse, error)
-	// Tail delivers every message after a start, once and in order, to any number of
-	// subscriptions on one stream. Any node serves it from its own state, as far as it has
-	// applied; to go on after a failure, subscribe on any node after the last message
-	// that was received. The client ends the stream; a node that stops ends it with STOPPING.
-	Tail(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[TailRequest, TailResponse], error)
-	// Sync returns what is new in many timelines, under one budget: what a device asks for
-	// when it comes back. It may carry the acknowledgement of what the last Sync returned.
+	// Sync returns the new entries of many timelines in one response of limited size, as a device needs after it
+	// reconnects. The request can also acknowledge what the previous Sync returned.
 	Sync(ctx context.Context, in *SyncRequest, opts ...grpc.CallOption) (*SyncResponse, error)
-	// Ack moves a reader's cursors forward.
+	// Tail streams the entries of timelines as they are appended, each once and in order. One stream carries many
+	// subscriptions. Any node serves the stream from the data that it has applied. After a failure, subscribe again on
+	// any node, after the last SeqId received. The stream lasts until the client ends it, or until the node stops and
+	// ends it with STOPPING.
+	Tail(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[TailRequest, TailResponse], error)
+	// Ack moves a reader's cursors, which record how far the reader has received and read each timeline. The reader's
+	// first Ack in a timeline creates the cursor. Without rewind, marks only move forward, so the call is idempotent.
 	Ack(ctx context.Context, in *AckRequest, opts ...grpc.CallOption) (*AckResponse, error)
-	// AppendBatch adds up to 1,024 messages of up to 4 MiB together, and reports on each in order.
+	// AppendBatch adds up to 1,024 messages, of up to 4 MiB together, and returns a result for each in the same order.
 	AppendBatch(ctx context.Context, in *AppendBatchRequest, opts ...grpc.CallOption) (*AppendBatchResponse, error)
-	// AppendStream is pipelined Append. Replies come in any order, by tag. Appends
-	// to one timeline take effect in the order sent. One request can carry many of them, and
-	// one response many outcomes: see "Frames of appends" in docs/reference/format.md. The stream ends at the first
-	// append that may be retried, so that a retry cannot overtake: everything that
-	// was not answered is then to be sent again, in the same order.
+	// AppendStream appends many messages without waiting for each response. Appends to one timeline take effect in the
+	// order in which they were sent. Responses can arrive in any order, and carry the tag of their request. The stream
+	// ends at the first retryable error, so that later appends cannot overtake the retry. Then send all unanswered
+	// appends again, in the same order. One request can carry many appends: see "Frames of appends" in
+	// docs/reference/format.md.
 	AppendStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AppendStreamRequest, AppendStreamResponse], error)
-	// Get returns one message.
+	// Get returns one message by its SeqId or its message id. It fails with MESSAGE_NOT_FOUND if the timeline has no such
+	// message.
 	Get(ctx context.Context, in *GetRequest, opts ...grpc.CallOption) (*GetResponse, error)
-	// Verify compares the digests that a client has with those of a timeline.
+	// Verify checks whether a client's copy of a timeline equals the cluster's, by comparing digests.
 	Verify(ctx context.Context, in *VerifyRequest, opts ...grpc.CallOption) (*VerifyResponse, error)
-	// Explain says what became of one message, for a person who looks for it: where it is in
-	// the log, which inboxes have it, which cursors are past it, which nodes have applied it.
-	// It is linearizable, and reads all cursors of the timeline.
+	// Explain helps to debug the delivery of one message. It reports the message's log entry, the inboxes that have the
+	// message, the cursors that have passed it and the nodes that have applied it. The call is linearizable, and reads
+	// all cursors of the timeline.
 	Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error)
-	// Revise edits or redacts a message. History shows the newest revision at the old SeqId,
-	// and a revision entry at the end of the timeline, and of the inboxes that are its
-	// recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
-	// revision).
+	// Revise edits a message, or redacts it, which removes its content for good. Reads then return the newest content at
+	// the message's original SeqId. The call also appends a revision entry to the timeline and to the recipients'
+	// inboxes, from which readers learn of the change. It is idempotent: a retry with the same timeline and message_id
+	// returns the first result. See docs/reference/calls.md for the rules.
 	Revise(ctx context.Context, in *ReviseRequest, opts ...grpc.CallOption) (*ReviseResponse, error)
-	// Changes delivers what was changed in all timelines, in the order of the log, each change
-	// once, from a position on and as it comes. Any node serves it from its own state, as far
-	// as it has applied; positions are the same on all nodes, so to go on after a failure, ask
-	// any node from the position of the last change that was dealt with. The client ends the
-	// stream; a node that stops ends it with STOPPING.
+	// Changes streams the change feed: the changes of all timelines, each once and in the order of the Raft log. Any node
+	// serves the stream from the data that it has applied. Positions are the same on all nodes, so after a failure, call
+	// any node with the position of the last change that you processed. The stream lasts until the client ends it, or
+	// until the node stops and ends it with STOPPING.
 	Changes(ctx context.Context, in *ChangesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ChangesResponse], error)
-	// DeleteCursors has a reader leave timelines: policies and counts wait for it no longer. It
-	// can be repeated at will.
+	// DeleteCursors deletes a reader's cursors in some timelines, so that retention policies and counts ignore that
+	// reader. It is idempotent. It fails with INVALID_ARGUMENT if the reader is a participant of one of the timelines:
+	// remove the participant instead.
 	DeleteCursors(ctx context.Context, in *DeleteCursorsRequest, opts ...grpc.CallOption) (*DeleteCursorsResponse, error)
-	// ListCursors lists the cursors of a timeline or of a reader.
+	// ListCursors lists the cursors of one timeline or of one reader.
 	ListCursors(ctx context.Context, in *ListCursorsRequest, opts ...grpc.CallOption) (*ListCursorsResponse, error)
-	// SetRecipients changes the inboxes that the appends to a timeline reach.
+	// SetRecipients changes a timeline's recipient set: the inboxes that get an entry for each message appended to the
+	// timeline.
 	SetRecipients(ctx context.Context, in *SetRecipientsRequest, opts ...grpc.CallOption) (*SetRecipientsResponse, error)
-	// ListRecipients lists them, in byte order.
+	// ListRecipients lists the inboxes in a timeline's recipient set, in byte order.
 	ListRecipients(ctx context.Context, in *ListRecipientsRequest, opts ...grpc.CallOption) (*ListRecipientsResponse, error)
-	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-	// docs/reference/participants.md. It can be repeated.
+	// SetParticipants atomically adds, changes and removes the participants of a conversation, and changes its settings.
+	// It is idempotent. See docs/reference/participants.md for the rules.
 	SetParticipants(ctx context.Context, in *SetParticipantsRequest, opts ...grpc.CallOption) (*SetParticipantsResponse, error)
-	// ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
-	// gets only its own record.
+	// ListParticipants lists the participants of a timeline, or the timelines in which a user is a participant. A
+	// read-only participant of a channel, which is a conversation without fan-out, gets only its own record.
 	ListParticipants(ctx context.Context, in *ListParticipantsRequest, opts ...grpc.CallOption) (*ListParticipantsResponse, error)
-	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
-	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE while the cluster builds the dialogs of
-	// restored or upgraded data.
+	// UpdateDialogs changes a user's dialogs: it mutes, pins, hides and marks conversations for that user. It is
+	// idempotent. It fails with UPGRADE_INCOMPLETE while the cluster builds the dialogs of restored or upgraded data. See
+	// docs/reference/participants.md for the rules.
 	UpdateDialogs(ctx context.Context, in *UpdateDialogsRequest, opts ...grpc.CallOption) (*UpdateDialogsResponse, error)
-	// ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
+	// ListDialogs lists a user's dialogs, which hold the user's state in each conversation. Pinned dialogs come first,
+	// and both groups are ordered by latest activity. It fails with UPGRADE_INCOMPLETE while the cluster builds the
+	// dialogs of restored or upgraded data.
 	ListDialogs(ctx context.Context, in *ListDialogsRequest, opts ...grpc.CallOption) (*ListDialogsResponse, error)
-	// SyncDialogs returns what has changed in the dialogs of a user since an earlier call.
+	// SyncDialogs returns the dialogs of a user that have changed since an earlier call. It fails with UPGRADE_INCOMPLETE
+	// while the cluster builds the dialogs of restored or upgraded data.
 	SyncDialogs(ctx context.Context, in *SyncDialogsRequest, opts ...grpc.CallOption) (*SyncDialogsResponse, error)
-	// GetUnread returns the unread totals of up to 1,000 users.
+	// GetUnread returns the unread counts of up to 1,000 users. It fails with UPGRADE_INCOMPLETE while the cluster builds
+	// the dialogs of restored or upgraded data.
 	GetUnread(ctx context.Context, in *GetUnreadRequest, opts ...grpc.CallOption) (*GetUnreadResponse, error)
-	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-	// docs/reference/tags.md. It needs what a Read needs. It never waits for the archive.
+	// CountTags counts the messages that have given tags, and the reactions and replies to given messages. It needs the
+	// same permissions as Read, and never waits for the archive. See docs/reference/tags.md for the rules.
 	CountTags(ctx context.Context, in *CountTagsRequest, opts ...grpc.CallOption) (*CountTagsResponse, error)
-	// ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
-	// conversations with collapsed threads; see docs/reference/tags.md.
+	// ListThreads lists the threads that a user follows and that have unread replies, the thread with the latest reply
+	// first. It covers only conversations with collapsed threads; see docs/reference/tags.md.
 	ListThreads(ctx context.Context, in *ListThreadsRequest, opts ...grpc.CallOption) (*ListThreadsResponse, error)
-	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
+	// UpdateBlocks blocks and unblocks other users for one user. It is idempotent. See docs/build/blocking.md for the
+	// effects.
 	UpdateBlocks(ctx context.Context, in *UpdateBlocksRequest, opts ...grpc.CallOption) (*UpdateBlocksResponse, error)
-	// ListBlocks returns all users that a user has blocked. Only that user, and a caller with the verb backup, may
-	// call it.
+	// ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb backup, may call
+	// it.
 	ListBlocks(ctx context.Context, in *ListBlocksRequest, opts ...grpc.CallOption) (*ListBlocksResponse, error)
-	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
-	// the verb admin.
+	// FindUser searches all timelines for a user's messages, cursors and places in recipient sets. Each call does one
+	// step of the search. It is linearizable, and needs the verb admin.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
-	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-	// need the verb erase-user on the user. EraseUser first revokes the credentials that the user has
-	// now.
+	// EraseUser revokes a user's current credentials, starts a background job that erases the user, and returns without
+	// waiting for the job. A retry is safe, but adds a pass to a running job, so poll with GetUserErasure instead. The
+	// call needs the verb erase-user on the user. See docs/concepts/deletion.md for what is erased.
 	EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error)
-	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
+	// GetUserErasure returns the last job that EraseUser started for a user. It is linearizable, and needs the verb
+	// erase-user on the user.
 	GetUserErasure(ctx context.Context, in *GetUserErasureRequest, opts ...grpc.CallOption) (*GetUserErasureResponse, error)
-	// UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
+	// UpdateTimeline changes the attributes of a timeline, and creates the timeline if it does not exist.
 	UpdateTimeline(ctx context.Context, in *UpdateTimelineRequest, opts ...grpc.CallOption) (*UpdateTimelineResponse, error)
-	// Trim takes away the oldest messages of a timeline.
+	// Trim removes the oldest entries of a timeline. One call does a limited amount of work, so repeat the call until
+	// trimmed is 0.
 	Trim(ctx context.Context, in *TrimRequest, opts ...grpc.CallOption) (*TrimResponse, error)
-	// DeleteTimeline takes away all of a timeline.
+	// DeleteTimeline deletes a timeline with its messages, cursors, participants, recipient set and attributes. Reads
+	// then fail with TIMELINE_NOT_FOUND. A later append creates the timeline again and continues after its last SeqId, so
+	// a SeqId never names two messages. The deleted message ids can be used again.
 	DeleteTimeline(ctx context.Context, in *DeleteTimelineRequest, opts ...grpc.CallOption) (*DeleteTimelineResponse, error)
-	// SetPolicy says which messages of the timelines with a prefix may be trimmed.
+	// SetPolicy sets or removes a retention policy, by which the cluster trims or archives the timelines whose ids have a
+	// given prefix.
 	SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*SetPolicyResponse, error)
-	// ListPolicies lists all retention policies, in byte order of their prefixes.
+	// ListPolicies lists the retention policies that the caller may set, in byte order of their prefixes.
 	ListPolicies(ctx context.Context, in *ListPoliciesRequest, opts ...grpc.CallOption) (*ListPoliciesResponse, error)
-	// Import puts messages of an older history into a timeline, with the SeqIds and server
-	// times that they had: all or nothing. It can be repeated: what is there is passed over.
+	// Import atomically adds existing history to a timeline, and keeps the original SeqIds and server times. It is
+	// idempotent: it skips the messages that the timeline already has.
 	Import(ctx context.Context, in *ImportRequest, opts ...grpc.CallOption) (*ImportResponse, error)
-	// GetTimeline returns a timeline's head. For a deleted timeline it fails with TIMELINE_NOT_FOUND, as Read does, and
-	// the error's metadata has the last_seq_id after which the numbers continue.
+	// GetTimeline returns a timeline's summary and attributes. It fails with TIMELINE_NOT_FOUND if the timeline does not
+	// exist. For a deleted timeline, the error's metadata has last_seq_id, after which the SeqIds will continue.
 	GetTimeline(ctx context.Context, in *GetTimelineRequest, opts ...grpc.CallOption) (*GetTimelineResponse, error)
-	// ListTimelines lists timelines by prefix, in byte order of their ids unless it is asked for another.
+	// ListTimelines lists the timelines that have a given prefix and that the caller may see, by default in byte order of
+	// their ids.
 	ListTimelines(ctx context.Context, in *ListTimelinesRequest, opts ...grpc.CallOption) (*ListTimelinesResponse, error)
 }
 
@@ -210,6 +232,16 @@ func (c *timelineServiceClient) Read(ctx context.Context, in *ReadRequest, opts 
 	return out, nil
 }
 
+func (c *timelineServiceClient) Sync(ctx context.Context, in *SyncRequest, opts ...grpc.CallOption) (*SyncResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SyncResponse)
+	err := c.cc.Invoke(ctx, TimelineService_Sync_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *timelineServiceClient) Tail(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[TailRequest, TailResponse], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &TimelineService_ServiceDesc.Streams[0], TimelineService_Tail_FullMethodName, cOpts...)
@@ -222,16 +254,6 @@ func (c *timelineServiceClient) Tail(ctx context.Context, opts ...grpc.CallOptio
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type TimelineService_TailClient = grpc.BidiStreamingClient[TailRequest, TailResponse]
-
-func (c *timelineServiceClient) Sync(ctx context.Context, in *SyncRequest, opts ...grpc.CallOption) (*SyncResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(SyncResponse)
-	err := c.cc.Invoke(ctx, TimelineService_Sync_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
 
 func (c *timelineServiceClient) Ack(ctx context.Context, in *AckRequest, opts ...grpc.CallOption) (*AckResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -579,121 +601,143 @@ func (c *timelineServiceClient) ListTimelines(ctx context.Context, in *ListTimel
 // All implementations must embed UnimplementedTimelineServiceServer
 // for forward compatibility.
 //
-// TimelineService is what frontends call. A frontend needs the first five calls: Append, Read, Tail, Sync and Ack.
-// Every method can be called on any node: a follower forwards writes to the leader.
+// TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
+// calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
 //
-// Errors carry a google.rpc.ErrorInfo with domain "tidemark" and a stable reason;
-// docs/errors.md says for each what was done and whether to retry.
+// Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
+// participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
+// a grant gives to a caller. See docs/reference/glossary.md for all terms.
 //
-// Any call can carry the position of an earlier reply as the metadata
-// "tidemark-if-history-of-bin". It is refused with HISTORY_CHANGED, and changes nothing,
-// unless the cluster is still in the history of that position.
+// In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
+// one of several alternatives.
+//
+// An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
+// docs/errors.md says whether the call took effect and whether to retry.
+//
+// Any call can carry the position of an earlier response in the metadata "tidemark-if-history-of-bin". If the cluster
+// is no longer in the history of that position, as after a restore, the call fails with HISTORY_CHANGED and changes
+// nothing.
 type TimelineServiceServer interface {
-	// Append adds one message. It is exactly-once per (timeline, message_id).
+	// Append adds one message to the end of a timeline. It is idempotent: a retry with the same timeline and message_id
+	// returns the first result, and adds nothing.
 	Append(context.Context, *AppendRequest) (*AppendResponse, error)
-	// Read returns one page of a timeline. A backward read has the messages that a screen draws, and a forward read has
-	// the log.
+	// Read returns one page of a timeline. By default, a forward read returns every entry, including the entries that
+	// record edits and reactions, and a backward read returns only the messages that a chat screen shows. See
+	// docs/reference/calls.md for the rules of pages.
 	Read(context.Context, *ReadRequest) (*ReadResponse, error)
-	// Tail delivers every message after a start, once and in order, to any number of
-	// subscriptions on one stream. Any node serves it from its own state, as far as it has
-	// applied; to go on after a failure, subscribe on any node after the last message
-	// that was received. The client ends the stream; a node that stops ends it with STOPPING.
-	Tail(grpc.BidiStreamingServer[TailRequest, TailResponse]) error
-	// Sync returns what is new in many timelines, under one budget: what a device asks for
-	// when it comes back. It may carry the acknowledgement of what the last Sync returned.
+	// Sync returns the new entries of many timelines in one response of limited size, as a device needs after it
+	// reconnects. The request can also acknowledge what the previous Sync returned.
 	Sync(context.Context, *SyncRequest) (*SyncResponse, error)
-	// Ack moves a reader's cursors forward.
+	// Tail streams the entries of timelines as they are appended, each once and in order. One stream carries many
+	// subscriptions. Any node serves the stream from the data that it has applied. After a failure, subscribe again on
+	// any node, after the last SeqId received. The stream lasts until the client ends it, or until the node stops and
+	// ends it with STOPPING.
+	Tail(grpc.BidiStreamingServer[TailRequest, TailResponse]) error
+	// Ack moves a reader's cursors, which record how far the reader has received and read each timeline. The reader's
+	// first Ack in a timeline creates the cursor. Without rewind, marks only move forward, so the call is idempotent.
 	Ack(context.Context, *AckRequest) (*AckResponse, error)
-	// AppendBatch adds up to 1,024 messages of up to 4 MiB together, and reports on each in order.
+	// AppendBatch adds up to 1,024 messages, of up to 4 MiB together, and returns a result for each in the same order.
 	AppendBatch(context.Context, *AppendBatchRequest) (*AppendBatchResponse, error)
-	// AppendStream is pipelined Append. Replies come in any order, by tag. Appends
-	// to one timeline take effect in the order sent. One request can carry many of them, and
-	// one response many outcomes: see "Frames of appends" in docs/reference/format.md. The stream ends at the first
-	// append that may be retried, so that a retry cannot overtake: everything that
-	// was not answered is then to be sent again, in the same order.
+	// AppendStream appends many messages without waiting for each response. Appends to one timeline take effect in the
+	// order in which they were sent. Responses can arrive in any order, and carry the tag of their request. The stream
+	// ends at the first retryable error, so that later appends cannot overtake the retry. Then send all unanswered
+	// appends again, in the same order. One request can carry many appends: see "Frames of appends" in
+	// docs/reference/format.md.
 	AppendStream(grpc.BidiStreamingServer[AppendStreamRequest, AppendStreamResponse]) error
-	// Get returns one message.
+	// Get returns one message by its SeqId or its message id. It fails with MESSAGE_NOT_FOUND if the timeline has no such
+	// message.
 	Get(context.Context, *GetRequest) (*GetResponse, error)
-	// Verify compares the digests that a client has with those of a timeline.
+	// Verify checks whether a client's copy of a timeline equals the cluster's, by comparing digests.
 	Verify(context.Context, *VerifyRequest) (*VerifyResponse, error)
-	// Explain says what became of one message, for a person who looks for it: where it is in
-	// the log, which inboxes have it, which cursors are past it, which nodes have applied it.
-	// It is linearizable, and reads all cursors of the timeline.
+	// Explain helps to debug the delivery of one message. It reports the message's log entry, the inboxes that have the
+	// message, the cursors that have passed it and the nodes that have applied it. The call is linearizable, and reads
+	// all cursors of the timeline.
 	Explain(context.Context, *ExplainRequest) (*ExplainResponse, error)
-	// Revise edits or redacts a message. History shows the newest revision at the old SeqId,
-	// and a revision entry at the end of the timeline, and of the inboxes that are its
-	// recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
-	// revision).
+	// Revise edits a message, or redacts it, which removes its content for good. Reads then return the newest content at
+	// the message's original SeqId. The call also appends a revision entry to the timeline and to the recipients'
+	// inboxes, from which readers learn of the change. It is idempotent: a retry with the same timeline and message_id
+	// returns the first result. See docs/reference/calls.md for the rules.
 	Revise(context.Context, *ReviseRequest) (*ReviseResponse, error)
-	// Changes delivers what was changed in all timelines, in the order of the log, each change
-	// once, from a position on and as it comes. Any node serves it from its own state, as far
-	// as it has applied; positions are the same on all nodes, so to go on after a failure, ask
-	// any node from the position of the last change that was dealt with. The client ends the
-	// stream; a node that stops ends it with STOPPING.
+	// Changes streams the change feed: the changes of all timelines, each once and in the order of the Raft log. Any node
+	// serves the stream from the data that it has applied. Positions are the same on all nodes, so after a failure, call
+	// any node with the position of the last change that you processed. The stream lasts until the client ends it, or
+	// until the node stops and ends it with STOPPING.
 	Changes(*ChangesRequest, grpc.ServerStreamingServer[ChangesResponse]) error
-	// DeleteCursors has a reader leave timelines: policies and counts wait for it no longer. It
-	// can be repeated at will.
+	// DeleteCursors deletes a reader's cursors in some timelines, so that retention policies and counts ignore that
+	// reader. It is idempotent. It fails with INVALID_ARGUMENT if the reader is a participant of one of the timelines:
+	// remove the participant instead.
 	DeleteCursors(context.Context, *DeleteCursorsRequest) (*DeleteCursorsResponse, error)
-	// ListCursors lists the cursors of a timeline or of a reader.
+	// ListCursors lists the cursors of one timeline or of one reader.
 	ListCursors(context.Context, *ListCursorsRequest) (*ListCursorsResponse, error)
-	// SetRecipients changes the inboxes that the appends to a timeline reach.
+	// SetRecipients changes a timeline's recipient set: the inboxes that get an entry for each message appended to the
+	// timeline.
 	SetRecipients(context.Context, *SetRecipientsRequest) (*SetRecipientsResponse, error)
-	// ListRecipients lists them, in byte order.
+	// ListRecipients lists the inboxes in a timeline's recipient set, in byte order.
 	ListRecipients(context.Context, *ListRecipientsRequest) (*ListRecipientsResponse, error)
-	// SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-	// docs/reference/participants.md. It can be repeated.
+	// SetParticipants atomically adds, changes and removes the participants of a conversation, and changes its settings.
+	// It is idempotent. See docs/reference/participants.md for the rules.
 	SetParticipants(context.Context, *SetParticipantsRequest) (*SetParticipantsResponse, error)
-	// ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
-	// gets only its own record.
+	// ListParticipants lists the participants of a timeline, or the timelines in which a user is a participant. A
+	// read-only participant of a channel, which is a conversation without fan-out, gets only its own record.
 	ListParticipants(context.Context, *ListParticipantsRequest) (*ListParticipantsResponse, error)
-	// UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
-	// be repeated. This call and the next three fail with UPGRADE_INCOMPLETE while the cluster builds the dialogs of
-	// restored or upgraded data.
+	// UpdateDialogs changes a user's dialogs: it mutes, pins, hides and marks conversations for that user. It is
+	// idempotent. It fails with UPGRADE_INCOMPLETE while the cluster builds the dialogs of restored or upgraded data. See
+	// docs/reference/participants.md for the rules.
 	UpdateDialogs(context.Context, *UpdateDialogsRequest) (*UpdateDialogsResponse, error)
-	// ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
+	// ListDialogs lists a user's dialogs, which hold the user's state in each conversation. Pinned dialogs come first,
+	// and both groups are ordered by latest activity. It fails with UPGRADE_INCOMPLETE while the cluster builds the
+	// dialogs of restored or upgraded data.
 	ListDialogs(context.Context, *ListDialogsRequest) (*ListDialogsResponse, error)
-	// SyncDialogs returns what has changed in the dialogs of a user since an earlier call.
+	// SyncDialogs returns the dialogs of a user that have changed since an earlier call. It fails with UPGRADE_INCOMPLETE
+	// while the cluster builds the dialogs of restored or upgraded data.
 	SyncDialogs(context.Context, *SyncDialogsRequest) (*SyncDialogsResponse, error)
-	// GetUnread returns the unread totals of up to 1,000 users.
+	// GetUnread returns the unread counts of up to 1,000 users. It fails with UPGRADE_INCOMPLETE while the cluster builds
+	// the dialogs of restored or upgraded data.
 	GetUnread(context.Context, *GetUnreadRequest) (*GetUnreadResponse, error)
-	// CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-	// docs/reference/tags.md. It needs what a Read needs. It never waits for the archive.
+	// CountTags counts the messages that have given tags, and the reactions and replies to given messages. It needs the
+	// same permissions as Read, and never waits for the archive. See docs/reference/tags.md for the rules.
 	CountTags(context.Context, *CountTagsRequest) (*CountTagsResponse, error)
-	// ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
-	// conversations with collapsed threads; see docs/reference/tags.md.
+	// ListThreads lists the threads that a user follows and that have unread replies, the thread with the latest reply
+	// first. It covers only conversations with collapsed threads; see docs/reference/tags.md.
 	ListThreads(context.Context, *ListThreadsRequest) (*ListThreadsResponse, error)
-	// UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
+	// UpdateBlocks blocks and unblocks other users for one user. It is idempotent. See docs/build/blocking.md for the
+	// effects.
 	UpdateBlocks(context.Context, *UpdateBlocksRequest) (*UpdateBlocksResponse, error)
-	// ListBlocks returns all users that a user has blocked. Only that user, and a caller with the verb backup, may
-	// call it.
+	// ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb backup, may call
+	// it.
 	ListBlocks(context.Context, *ListBlocksRequest) (*ListBlocksResponse, error)
-	// FindUser searches all timelines for what they have of a user, one step in each call. It needs
-	// the verb admin.
+	// FindUser searches all timelines for a user's messages, cursors and places in recipient sets. Each call does one
+	// step of the search. It is linearizable, and needs the verb admin.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
-	// EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-	// docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-	// need the verb erase-user on the user. EraseUser first revokes the credentials that the user has
-	// now.
+	// EraseUser revokes a user's current credentials, starts a background job that erases the user, and returns without
+	// waiting for the job. A retry is safe, but adds a pass to a running job, so poll with GetUserErasure instead. The
+	// call needs the verb erase-user on the user. See docs/concepts/deletion.md for what is erased.
 	EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error)
-	// GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
+	// GetUserErasure returns the last job that EraseUser started for a user. It is linearizable, and needs the verb
+	// erase-user on the user.
 	GetUserErasure(context.Context, *GetUserErasureRequest) (*GetUserErasureResponse, error)
-	// UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
+	// UpdateTimeline changes the attributes of a timeline, and creates the timeline if it does not exist.
 	UpdateTimeline(context.Context, *UpdateTimelineRequest) (*UpdateTimelineResponse, error)
-	// Trim takes away the oldest messages of a timeline.
+	// Trim removes the oldest entries of a timeline. One call does a limited amount of work, so repeat the call until
+	// trimmed is 0.
 	Trim(context.Context, *TrimRequest) (*TrimResponse, error)
-	// DeleteTimeline takes away all of a timeline.
+	// DeleteTimeline deletes a timeline with its messages, cursors, participants, recipient set and attributes. Reads
+	// then fail with TIMELINE_NOT_FOUND. A later append creates the timeline again and continues after its last SeqId, so
+	// a SeqId never names two messages. The deleted message ids can be used again.
 	DeleteTimeline(context.Context, *DeleteTimelineRequest) (*DeleteTimelineResponse, error)
-	// SetPolicy says which messages of the timelines with a prefix may be trimmed.
+	// SetPolicy sets or removes a retention policy, by which the cluster trims or archives the timelines whose ids have a
+	// given prefix.
 	SetPolicy(context.Context, *SetPolicyRequest) (*SetPolicyResponse, error)
-	// ListPolicies lists all retention policies, in byte order of their prefixes.
+	// ListPolicies lists the retention policies that the caller may set, in byte order of their prefixes.
 	ListPolicies(context.Context, *ListPoliciesRequest) (*ListPoliciesResponse, error)
-	// Import puts messages of an older history into a timeline, with the SeqIds and server
-	// times that they had: all or nothing. It can be repeated: what is there is passed over.
+	// Import atomically adds existing history to a timeline, and keeps the original SeqIds and server times. It is
+	// idempotent: it skips the messages that the timeline already has.
 	Import(context.Context, *ImportRequest) (*ImportResponse, error)
-	// GetTimeline returns a timeline's head. For a deleted timeline it fails with TIMELINE_NOT_FOUND, as Read does, and
-	// the error's metadata has the last_seq_id after which the numbers continue.
+	// GetTimeline returns a timeline's summary and attributes. It fails with TIMELINE_NOT_FOUND if the timeline does not
+	// exist. For a deleted timeline, the error's metadata has last_seq_id, after which the SeqIds will continue.
 	GetTimeline(context.Context, *GetTimelineRequest) (*GetTimelineResponse, error)
-	// ListTimelines lists timelines by prefix, in byte order of their ids unless it is asked for another.
+	// ListTimelines lists the timelines that have a given prefix and that the caller may see, by default in byte order of
+	// their ids.
 	ListTimelines(context.Context, *ListTimelinesRequest) (*ListTimelinesResponse, error)
 	mustEmbedUnimplementedTimelineServiceServer()
 }
@@ -711,11 +755,11 @@ func (UnimplementedTimelineServiceServer) Append(context.Context, *AppendRequest
 func (UnimplementedTimelineServiceServer) Read(context.Context, *ReadRequest) (*ReadResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Read not implemented")
 }
-func (UnimplementedTimelineServiceServer) Tail(grpc.BidiStreamingServer[TailRequest, TailResponse]) error {
-	return status.Error(codes.Unimplemented, "method Tail not implemented")
-}
 func (UnimplementedTimelineServiceServer) Sync(context.Context, *SyncRequest) (*SyncResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Sync not implemented")
+}
+func (UnimplementedTimelineServiceServer) Tail(grpc.BidiStreamingServer[TailRequest, TailResponse]) error {
+	return status.Error(codes.Unimplemented, "method Tail not implemented")
 }
 func (UnimplementedTimelineServiceServer) Ack(context.Context, *AckRequest) (*AckResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Ack not implemented")
@@ -873,13 +917,6 @@ func _TimelineService_Read_Handler(srv interface{}, ctx context.Context, dec fun
 	return interceptor(ctx, in, info, handler)
 }
 
-func _TimelineService_Tail_Handler(srv interface{}, stream grpc.ServerStream) error {
-	return srv.(TimelineServiceServer).Tail(&grpc.GenericServerStream[TailRequest, TailResponse]{ServerStream: stream})
-}
-
-// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type TimelineService_TailServer = grpc.BidiStreamingServer[TailRequest, TailResponse]
-
 func _TimelineService_Sync_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SyncRequest)
 	if err := dec(in); err != nil {
@@ -897,6 +934,13 @@ func _TimelineService_Sync_Handler(srv interface{}, ctx context.Context, dec fun
 	}
 	return interceptor(ctx, in, info, handler)
 }
+
+func _TimelineService_Tail_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(TimelineServiceServer).Tail(&grpc.GenericServerStream[TailRequest, TailResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type TimelineService_TailServer = grpc.BidiStreamingServer[TailRequest, TailResponse]
 
 func _TimelineService_Ack_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(AckRequest)

@@ -4,1738 +4,2885 @@
 // A field that is left out is zero.
 
 /**
- * DeviceFrame is a request. Requests are done one after the other, and each gets one answer. At most 32, with 1 MiB
- * together, may be unanswered. An ack may wait 30 ms for those of other devices. The acks, appends and signals after it
- * begin meanwhile, and are answered after it.
+ * DeviceFrame is a request from a device to a gateway; see docs/reference/gateway.md. The gateway handles requests in
+ * order, and gives each one answer. An ack may wait 30 ms to be batched with those of other devices. Later acks,
+ * appends and signals begin meanwhile, and are answered after it.
  *
- * The fields 34 to 39 need version 2 of the protocol, in which 64 requests may be unanswered. There a signal or a
- * report with the id 0 gets no answer, and does not count.
+ * At most 32 requests, with 1 MiB together, may be unanswered. More end the session. In version 2 of the protocol,
+ * which adds the extensions, the limit is 64 requests. Reports, and in version 2 signals with the id 0, get no answer
+ * and count only towards the 1 MiB. A field that needs version 2 must not be sent in version 1.
  */
 export interface DeviceFrame {
-  /** Chosen by the device, and returned with the answer. It should not be 0. */
+  /**
+   * id is a number that the device chooses, and that the gateway returns with the answer. A request that expects an
+   * answer should not use 0, because the gateway's own frames have that id.
+   */
   id?: string;
-  /** The first request. Wait for its answer before sending more than 64 KiB in one frame. */
+  /**
+   * hello signs the device in, and must be the first request of a session. The answer is welcome. Until that arrives,
+   * a frame may have at most 64 KiB.
+   */
   hello?: Hello;
-  /** Answered at once, also before earlier requests. */
+  /**
+   * ping keeps the session alive. The answer is pong, which does not wait for the answers to earlier requests. The
+   * gateway drops the pong while the device is behind in reading.
+   */
   ping?: Ping;
-  /** A new token of the same user. The answer is a welcome. */
+  /**
+   * renew is a new token of the same user, which replaces the session's token. The answer is welcome. If the request
+   * fails, the old token stays in use.
+   */
   renew?: string;
+  /** subscribe starts subscriptions to timelines. The answer is done. */
   subscribe?: Subscribe;
-  /** A timeline. Nothing of it follows the answer. */
+  /**
+   * unsubscribe is the id of a timeline whose subscription ends. The answer is done, and no frame of that
+   * subscription follows it.
+   */
   unsubscribe?: string;
-  /** These are calls of the API, made with the device's token. Their answers have at most 256 KiB, or one message. */
+  /** append calls Append with the device's token. The answer is append. */
   append?: AppendRequest;
+  /** ack calls Ack with the device's token. The answer is ack. */
   ack?: AckRequest;
+  /** sync calls Sync with the device's token. The answer is sync, with at most 256 KiB or a single message. */
   sync?: SyncRequest;
-  /** An edit has the whole content, as with replace: a device merges by itself. */
+  /**
+   * revise calls Revise with the device's token. The answer is revise. An edit always replaces the whole content, as
+   * if replace were set, so the device must merge changes itself.
+   */
   revise?: ReviseRequest;
+  /** read calls Read with the device's token. The answer is read, with at most 256 KiB or a single message. */
   read?: ReadRequest;
+  /** verify calls Verify with the device's token. The answer is verify. */
   verify?: VerifyRequest;
+  /** list_cursors calls ListCursors with the device's token. The answer is list_cursors, with at most 400 cursors. */
   list_cursors?: ListCursorsRequest;
+  /**
+   * signal calls Signal with the device's token. The answer is signalled. In version 2, a signal with the id 0 gets
+   * no answer.
+   */
   signal?: SignalRequest;
+  /**
+   * watch replaces the set of users and timelines whose presence and receipts the session receives. The answer is
+   * done.
+   */
   watch?: Watch;
+  /** set_participants calls SetParticipants with the device's token. The answer is set_participants. */
   set_participants?: SetParticipantsRequest;
+  /**
+   * list_participants calls ListParticipants with the device's token. The answer is list_participants, with at most
+   * 400 participants.
+   */
   list_participants?: ListParticipantsRequest;
+  /** update_dialogs calls UpdateDialogs with the device's token. The answer is update_dialogs. */
   update_dialogs?: UpdateDialogsRequest;
+  /**
+   * list_dialogs calls ListDialogs with the device's token. The answer is list_dialogs, with a page of at most 256
+   * KiB.
+   */
   list_dialogs?: ListDialogsRequest;
+  /**
+   * sync_dialogs calls SyncDialogs with the device's token. The answer is sync_dialogs, with a page of at most 256
+   * KiB. After the first such request, the session receives dialogs_changed whenever it should sync again.
+   */
   sync_dialogs?: SyncDialogsRequest;
+  /** count_tags calls CountTags with the device's token. The answer is count_tags. */
   count_tags?: CountTagsRequest;
+  /**
+   * open subscribes to a conversation that is on the device's screen. The answer is opened. The field needs version
+   * 2.
+   */
   open?: Open;
-  /** These three work in both versions. */
+  /**
+   * list_threads calls ListThreads with the device's token. The answer is list_threads, with a page of at most 256
+   * KiB.
+   */
   list_threads?: ListThreadsRequest;
+  /** update_blocks calls UpdateBlocks with the device's token. The answer is update_blocks. */
   update_blocks?: UpdateBlocksRequest;
+  /** list_blocks calls ListBlocks with the device's token. The answer is list_blocks. */
   list_blocks?: ListBlocksRequest;
-  /** Send this only if the welcome has searches. Later requests do not wait for it, and may be answered first. */
+  /**
+   * search calls Search with the device's token, and fails unless Welcome.searches is true. The answer is search.
+   * Later requests do not wait for a search, and may be answered first.
+   */
   search?: SearchRequest;
-  /** The number of a checkpoint that the device has read. Send it at once, with the id 0. It gets no answer. */
+  /**
+   * checkpoint returns the number of a GatewayFrame.checkpoint that the device has read, which lets the gateway send
+   * more backlog. Send it at once, in a frame with the id 0. It gets no answer, and needs version 2.
+   */
   checkpoint?: string;
   /**
-   * The answer to a sync or a read may have withheld messages. Send this only after a request has failed with WITHHELD:
-   * such a request costs the gateway more.
+   * accept_withheld lets the answer to a sync or a read contain withheld messages, which have expired and come without
+   * their content. If it is false, such a request fails with WITHHELD. Set it only after that failure, because it makes
+   * the request more costly for the gateway.
    */
   accept_withheld?: boolean;
   /**
-   * Further requests of the same act of the user, each with its own id. They follow this frame's request, and have no
-   * frames, report or history of their own. Consecutive reads, subscribes and opens among them cost one read at one node.
+   * frames holds up to 64 further requests of the same user action, each with its own id. They follow this frame's
+   * request, and must not have frames, report or history themselves. Consecutive reads, subscribes and opens among them
+   * share one read at one node. The field is optional, and needs version 2.
    */
   frames?: DeviceFrame[];
   /**
-   * It precedes the frame's requests, and cannot go with a hello. A frame that has an id and no request is answered by
-   * done once all reports so far are confirmed.
+   * report raises the device's delivered marks and its user's read marks, before the frame's requests are handled. The
+   * gateway confirms it by GatewayFrame.confirmed, not by an answer. The field is optional, needs version 2, and must
+   * not be in the same frame as a hello.
    */
   report?: Report;
   /**
-   * From this frame on, the session's appends and reports fail with HISTORY_CHANGED in any other history.
-   * If a sync_dialogs in this frame fails or shows another history, the requests after it fail with NOT_ATTEMPTED.
+   * history binds the session to a cluster id and an epoch from an earlier answer. From this frame on, appends and
+   * reports fail with HISTORY_CHANGED if the cluster has another history, as after a restore. If a sync_dialogs in this
+   * frame fails or shows another history, the frame's later requests fail with NOT_ATTEMPTED. The field needs version
+   * 2. If it is absent, any earlier binding stays.
    */
   history?: History;
   /**
-   * With append: the id of an earlier append that is unanswered. Unless that is applied or refused for good, this one
-   * fails with NOT_ATTEMPTED.
+   * after is the id of an earlier, unanswered append that this frame's append must not overtake. This append fails with
+   * NOT_ATTEMPTED unless the earlier one was applied or permanently refused. The field needs version 2. If it is 0, the
+   * append is attempted whatever happened to earlier ones.
    */
   after?: string;
   /**
-   * With an append that has the attribute tidemark.salt: the answer may have an echo. It may then wait 100 ms for that,
-   * while later answers pass it.
+   * accept_echo lets the answer to this frame's append carry an echo in place of a separate copy of the message. The
+   * append must have the attribute tidemark.salt. The answer may then wait 100 ms for the echo, and later answers may
+   * overtake it. The field needs version 2. If it is false, the device receives its own message like any other.
    */
   accept_echo?: boolean;
   /**
-   * With list_participants: the answer may have participants_hash in place of the participants. Send this only after an
-   * answer of this connection has had a participants_version.
+   * accept_hash asks that the answer to this frame's list_participants leave out the participants, and carry
+   * participants_hash instead. If it is false, the answer lists the participants.
    */
   accept_hash?: boolean;
 }
 
-/** GatewayFrame is an answer, or news. */
+/**
+ * GatewayFrame is a frame from a gateway to a device: the answer to a request, or an update that the gateway sends by
+ * itself. See docs/reference/gateway.md.
+ */
 export interface GatewayFrame {
-  /** That of the request, or 0 for news. */
+  /** id is the id of the request that the frame answers. It is 0 in an update. */
   id?: string;
-  /** Answers. */
+  /** welcome answers a hello or a renew. */
   welcome?: Welcome;
+  /** pong answers a ping. */
   pong?: Pong;
+  /** done answers a successful request that has no result, such as subscribe, unsubscribe or watch. */
   done?: Done;
+  /** problem answers any request that has failed. */
   problem?: Problem;
+  /** append answers an append with the response of Append. */
   append?: AppendResponse;
+  /** ack answers an ack with the response of Ack. */
   ack?: AckResponse;
+  /** sync answers a sync with the response of Sync. */
   sync?: SyncResponse;
+  /** revise answers a revise with the response of Revise. */
   revise?: ReviseResponse;
+  /** read answers a read with the response of Read. */
   read?: ReadResponse;
+  /** verify answers a verify with the response of Verify. */
   verify?: VerifyResponse;
+  /** list_cursors answers a list_cursors with the response of ListCursors. */
   list_cursors?: ListCursorsResponse;
+  /** signalled answers a signal with the response of Signal. */
   signalled?: SignalResponse;
+  /** set_participants answers a set_participants with the response of SetParticipants. */
   set_participants?: SetParticipantsResponse;
+  /** list_participants answers a list_participants with the response of ListParticipants. */
   list_participants?: ListParticipantsResponse;
+  /** update_dialogs answers an update_dialogs with the response of UpdateDialogs. */
   update_dialogs?: UpdateDialogsResponse;
+  /** list_dialogs answers a list_dialogs with the response of ListDialogs. */
   list_dialogs?: ListDialogsResponse;
+  /** sync_dialogs answers a sync_dialogs with the response of SyncDialogs. */
   sync_dialogs?: SyncDialogsResponse;
+  /** count_tags answers a count_tags with the response of CountTags. */
   count_tags?: CountTagsResponse;
+  /** opened answers an open. */
   opened?: Opened;
+  /** list_threads answers a list_threads with the response of ListThreads. */
   list_threads?: ListThreadsResponse;
+  /** update_blocks answers an update_blocks with the response of UpdateBlocks. */
   update_blocks?: UpdateBlocksResponse;
+  /** list_blocks answers a list_blocks with the response of ListBlocks. */
   list_blocks?: ListBlocksResponse;
+  /** search answers a search with the response of Search. */
   search?: SearchResponse;
-  /** The next messages of one timeline. They follow the start, or the last frame about it, without a gap. */
+  /**
+   * messages delivers the next messages of one subscribed timeline. They continue from the start of the subscription,
+   * or from the previous frame about that timeline. Only the messages that an Open or without_reactions leaves out
+   * are missing.
+   */
   messages?: TailMessages;
-  /** The subscription has had everything up to this SeqId, and is live from now on. */
+  /** caught_up says that a subscription has delivered everything up to the given SeqId, and is live from now on. */
   caught_up?: TimelineMark;
   /**
-   * The device reads too slowly, or a message is withheld.
-   * The timeline has messages up to this SeqId that were not sent: get them by sync.
+   * head says that the timeline has messages up to the given SeqId that the gateway did not send. The device reads
+   * too slowly, or a message has expired and is withheld. Fetch the missing messages with sync.
    */
   head?: TimelineMark;
-  /** Messages before this SeqId are gone, and were not sent. */
+  /**
+   * trimmed says that the messages before the given SeqId were not sent, because they are deleted or are hidden from
+   * the user.
+   */
   trimmed?: TimelineMark;
-  /** A subscription was refused or has ended. The metadata "timeline" says which. */
+  /**
+   * ended says that a subscription was refused or has ended. The key "timeline" in its metadata names the
+   * subscription.
+   */
   ended?: Problem;
-  /** The last frame. Come again after retry_after_millis; without it, not before something has changed. */
+  /**
+   * goodbye is the last frame of a session, and says why the session ends. If it has retry_after_millis, reconnect
+   * after that time. Otherwise do not reconnect until the cause is fixed, for example by a new token.
+   */
   goodbye?: Problem;
   /**
-   * These two may be lost, and are left out while the device has much to read. A signal is for one timeline that the
-   * session follows live. A receipt is of a watched timeline, or has a read mark or floor of the user's own.
+   * signal delivers a signal for one timeline that the session has open or follows live. Signals may be lost, and are
+   * dropped while the device is behind in reading.
    */
   signal?: SignalRequest;
+  /**
+   * receipt delivers a cursor of a watched timeline, or a read mark or floor of the session's own user. Receipts may
+   * be lost, and are dropped while the device is behind in reading.
+   */
   receipt?: Receipt;
+  /** presence delivers the number of connected devices of a watched user, when the watch begins and after each change. */
   presence?: Presence;
-  /** Stands for a frame "receipt" for each of them. */
+  /**
+   * receipts delivers several receipts of one timeline, for an open conversation or a watch with merge_receipts.
+   * Handle each as if it had arrived in a frame "receipt".
+   */
   receipts?: Receipts;
   /**
-   * Comes only after the session has sent sync_dialogs, and asks it to do so again. It is never lost, but one
-   * frame can stand for many changes. None need come for a message that the inbox has, or for the session's own
-   * ack or update_dialogs.
+   * dialogs_changed asks the device to send sync_dialogs again, and arrives only after the session's first
+   * sync_dialogs. It is never lost, but one frame can stand for many changes. The gateway may omit it for a message
+   * that arrives through the inbox, and for the session's own ack or update_dialogs.
    */
   dialogs_changed?: DialogsChanged;
+  /** report_failed says that all or part of a report has failed. */
   report_failed?: ReportFailed;
   /**
-   * The marks of all reports up to this number are durable, but for those that report_failed has named. It waits for
-   * another frame to leave with.
+   * confirmed is the number of the report up to which all reports are finished, inclusive. Their marks are durable,
+   * except for those that report_failed has named. The gateway delays this frame by up to 8 seconds, to send it
+   * together with another one.
    */
   confirmed?: string;
-  /** The next frame has this many bytes before compression. This one comes alone, and only with Hello.announce_large. */
+  /**
+   * coming_bytes announces the size of the next frame in bytes, before compression. It arrives only if
+   * Hello.announce_large is set, and never inside frames.
+   */
   coming_bytes?: number;
+  /** reacted delivers the new reaction counts of an open conversation that sets without_reactions. */
   reacted?: Reacted;
   /**
-   * A large open conversation gets these in place of other users' receipts. One that has only a timeline says that the
-   * conversation has become small, and that receipts follow.
+   * receipt_counts replaces the receipts of other users in a large open conversation. If it has only a timeline, the
+   * conversation has become small, and single receipts follow again.
    */
   receipt_counts?: ReceiptCounts;
-  /** Comes alone, and only to a device that has asked for credit. Backlogs pause until the device returns this number. */
+  /**
+   * checkpoint is a number that the device must return at once in DeviceFrame.checkpoint, or its backlogs pause. It
+   * arrives only if the device has asked for credit, the flow control described in docs/reference/gateway.md. It
+   * never arrives inside frames.
+   */
   checkpoint?: string;
-  /** In version 2, frames that leave together come in one that has nothing else. Take them in order. */
+  /**
+   * frames holds several frames that the gateway sends together, which happens only in version 2. Handle them in order.
+   * A frame that has this field has no other.
+   */
   frames?: GatewayFrame[];
-  /** Only with append, if the request had accept_echo. */
+  /**
+   * echo makes the answer to an append also stand for the delivery of the appended message. It is absent unless the
+   * request set accept_echo, and can be absent even then.
+   */
   echo?: Echo;
   /**
-   * Only with list_participants, if the request had accept_hash and the page was the last one: the first 18 bytes of a
-   * SHA-256, in base64. It covers a line "USER FIRST_SEQ_ID JOINED_AT" for each participant, with the time in
-   * milliseconds. Without participants, it covers recipients_version in decimal.
+   * participants_hash replaces the participants in the answer to a list_participants with accept_hash. It is the first
+   * 18 bytes of a SHA-256, in base64. The hash covers one line "USER FIRST_SEQ_ID JOINED_AT" for each participant of
+   * the page, with the time in milliseconds since 1970. Without participants, it covers recipients_version in decimal.
+   * The field is empty if further pages follow, and in all other frames.
    */
   participants_hash?: string;
 }
 
+/** Hello is the first request of a session. It signs the device in, and can start subscriptions. */
 export interface Hello {
-  /** An API key or a JSON Web Token, unless the handshake had one in a header or a cookie. */
+  /**
+   * token is an API key or a JSON Web Token. If it is empty, the gateway uses the token from the Authorization header
+   * or the cookie of the HTTP request. A cluster without certificates needs no token.
+   */
   token?: string;
-  /** Who the user is, if the cluster has no certificates. Otherwise it is the principal of the token. */
+  /**
+   * user is the name of the user, and is required in a cluster without certificates. In a cluster with certificates,
+   * the user is the token's principal, and this field must be empty or equal to that name.
+   */
   user?: string;
-  /** Tells the devices of a user apart: 1 to 64 bytes. A second connection of a device replaces the first. */
+  /**
+   * device distinguishes the devices of one user. It is required, and has 1 to 64 bytes. A second connection with the
+   * same user and device replaces the first.
+   */
   device?: string;
-  /** As in Subscribe. */
+  /**
+   * subscribe lists up to 1,024 timelines to subscribe to at once, as a Subscribe request does. If it is empty, the
+   * session follows only the timeline "broadcast", provided that its user may.
+   */
   subscribe?: Follow[];
-  /** A label of the metrics of delivery: up to 32 letters, digits and "._+/-". */
+  /**
+   * app_version labels the session in the gateway's delivery metrics. The gateway keeps the first 32 bytes, and
+   * replaces unprintable characters. The field may be empty.
+   */
   app_version?: string;
   /**
-   * Asks for coming_bytes before each frame of more than 8 KiB. A WebSocket shows only whole frames, so a slow link would
-   * otherwise look like a dead one. Set it only in version 2.
+   * announce_large asks for a frame coming_bytes before each frame of more than 8 KiB. A WebSocket shows only whole
+   * frames, so a slow link could otherwise look like a dead one. If the field is false, the gateway announces no
+   * frames.
    */
   announce_large?: boolean;
 }
 
+/** Ping shows the gateway that the device is still connected. The answer is a Pong. */
 export interface Ping {
 }
 
-/** Subscribe is answered by done. A subscription that is refused gets a frame "ended". */
+/**
+ * Subscribe starts subscriptions to timelines. Each subscription that is refused gets a frame "ended", and the request
+ * as a whole is still answered by done.
+ */
 export interface Subscribe {
-  /** A session has at most 1,024 subscriptions, each to another timeline. */
+  /**
+   * timelines lists the subscriptions to start. Each replaces any earlier subscription to the same timeline. A session
+   * has at most 1,024 subscriptions. If the list is empty, the request does nothing.
+   */
   timelines?: Follow[];
 }
 
 export interface AppendRequest {
-  /** 1 to 320 bytes of UTF-8 without control characters. */
+  /**
+   * timeline is the id of the timeline to append to: 1 to 320 bytes of UTF-8 without control characters. It is
+   * required. The append creates the timeline if it does not exist.
+   */
   timeline?: string;
-  /** 1 to 255 bytes. A retry has the same one. */
+  /**
+   * message_id is the idempotency key of the message within its timeline: 1 to 255 bytes of UTF-8 without control
+   * characters. It is required, and a retry must repeat it. An append that reuses an id for different content fails
+   * with MESSAGE_ID_CONFLICT.
+   */
   message_id?: string;
-  /** At most 255 bytes. */
+  /**
+   * sender names the user, or USER#DEVICE, who sends the message, in at most 255 bytes. A message is never unread for
+   * its sender's user. Without this field, the message has no sender, which needs the verb append-as; see
+   * docs/reference/access.md.
+   */
   sender?: string;
-  /** At most 255 bytes. */
+  /**
+   * type tells readers how to interpret the payload, in at most 255 bytes. The application chooses the values. It may
+   * be empty.
+   */
   type?: string;
-  /** At most 256 KiB. */
+  /** payload is the body of the message: at most 256 KiB of any bytes. It may be empty. */
   payload?: string;
   /**
-   * At most 4 KiB, all keys and values together.
-   * In a conversation, the cluster adds tidemark.salt if that is missing and has room.
+   * attributes holds optional key-value pairs, with at most 4 KiB of keys and values together. Keys must not be empty.
+   * The key tidemark.tags holds the message's tags; see docs/reference/tags.md. In a conversation, the cluster adds
+   * tidemark.salt if it is missing and fits: random bytes that keep readers from guessing a redacted text from its
+   * hash.
    */
   attributes?: Record<string, string>;
+  /**
+   * client_time is the time of sending by the sender's clock, in the years 1678 to 2261. It does not affect the order
+   * of messages, and a retry must repeat it. Without it, the message has no client time.
+   */
   client_time?: string;
   /**
-   * If given, the append fails with SEQUENCE_CONFLICT unless it is the
-   * timeline's last SeqId. 0 asks for a timeline that holds nothing.
+   * expected_last_seq_id makes the append conditional: it fails with SEQUENCE_CONFLICT unless the timeline's last SeqId
+   * has this value. 0 matches a timeline that does not exist or has never had an entry. Without it, the append is
+   * unconditional.
    */
   expected_last_seq_id?: string;
   /**
-   * Which inboxes get a reference to the message, atomically with it. A retry delivers
-   * nothing more, whatever it says and whatever became of the recipient set: the first
-   * append has delivered.
-   * Without this field the message goes to the recipient set. A conversation follows its always_fan_out, with or
-   * without this field. A stored set that has not changed since the upgrade (see docs/operate/upgrade.md) gets only the
-   * appends that ask for it.
+   * fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
+   * goes to the timeline's recipient set. With always_fan_out, or if the call has only a participant's permissions, a
+   * conversation's set gets the message whatever this field says. Otherwise a conversation's set gets the message only
+   * if this field asks for it, and so does a set that has not changed since an upgrade; see docs/operate/upgrade.md. A
+   * retry never delivers again, even if this field or the set has changed.
    */
   fan_out?: FanOut;
   /**
-   * Moves the read mark of the sender's cursor in this timeline to the message. The
-   * sender must be a valid reader then.
+   * advance_sender_cursor also moves the sender's read mark in this timeline to the new message. The sender must then
+   * be a valid reader name, and not empty. Without it, no cursor moves.
    */
   advance_sender_cursor?: boolean;
   /**
-   * The message disappears so long after its server time, or lasts if this is 0. If absent, the timeline's attribute
-   * "tidemark.timer" decides. A retry keeps the expiry of the first append.
+   * timer_seconds makes the message disappear this many seconds after its server time, up to 100 years. With 0, the
+   * message has no timer. Without this field, the timeline's attribute "tidemark.timer" decides. A retry keeps the
+   * expiry of the first append. A reaction never has a timer.
    */
   timer_seconds?: number;
   /**
-   * In place of timer_seconds, for a message that is sent again after a restore. If that time has passed, the append fails
-   * with REDACTED.
+   * expires_at gives an absolute expiry time, for a message that is sent again after a restore. If the time has passed,
+   * the append fails with REDACTED. It cannot be combined with timer_seconds. Without it, timer_seconds or the
+   * timeline's timer decides.
    */
   expires_at?: string;
-  /** With advance_sender_cursor and collapsed threads: only the message's thread is marked as read, or only the main line. */
+  /**
+   * advance_own_line narrows advance_sender_cursor, which it requires, in a conversation with collapsed threads. A
+   * reply then marks only its own thread as read, and any other message marks only the messages outside threads.
+   * Without it, the append marks all messages and replies as read.
+   */
   advance_own_line?: boolean;
 }
 
 export interface AckRequest {
   /**
-   * 1 to 255 bytes of UTF-8 without control characters: a user, or user#device.
-   * A participant has one read mark and one floor. Those that one of its devices names move the participant's, and hold
-   * for all its devices. Only the delivered mark is the device's own. The reader must not be a former participant.
+   * reader names the owner of the cursors: a user, or USER#DEVICE, in 1 to 255 bytes of UTF-8 without control
+   * characters. It is required, and must not be a former participant. A participant's devices share one read mark and
+   * one floor, which any of them can raise. Only the delivered mark belongs to the device.
    */
   reader?: string;
-  /** 1 to 1,024, each of another timeline. All or nothing, unless partial_success is set. */
+  /**
+   * items lists the marks to set, in 1 to 1,024 distinct timelines. Either all items are applied or none, unless
+   * partial_success is set.
+   */
   items?: AckItem[];
   /**
-   * Sets the marks that are given to what is given, also back: mark as unread. 0 is allowed
-   * then, and stands for nothing. A delivered mark before the read mark takes that back too.
-   * Under the name of a participant's device, a rewind changes only the delivered mark.
+   * rewind sets each given mark to exactly the given value, even a lower one, for example to mark messages as unread. A
+   * value of 0 clears the mark. A delivered mark below the read mark lowers the read mark too. For a participant's
+   * device, a rewind changes only the delivered mark. Without it, marks only rise.
    */
   rewind?: boolean;
   /**
-   * An item that fails, as because its timeline was deleted, is in failed, and the others are
-   * done.
+   * partial_success applies the valid items even if others fail, for example because their timeline was deleted, and
+   * reports those in failed. Without it, one failed item fails the call.
    */
   partial_success?: boolean;
 }
 
 export interface SyncRequest {
   /**
-   * The user, or USER#DEVICE, who syncs. In a conversation, the call gets what that user's own token would get. A call
-   * with acks or from_cursor needs a reader.
+   * reader names the user, or USER#DEVICE, for whom the caller syncs. In a conversation, the call returns only what
+   * that user's own token would get. It is required with acks, with from_cursor, and if have is empty. Without it, the
+   * call uses the caller's own permissions, and returns no cursors.
    */
   reader?: string;
   /**
-   * Up to 10,000, each of another timeline, which need not exist. Without any, those of
-   * all timelines in which the reader has a cursor, from the cursor on, in pages of 10,000
-   * timelines: see page_token.
+   * have lists the timelines to sync, and how much of each the client has. It takes up to 10,000 distinct timelines,
+   * which need not exist. Without it, the call syncs each timeline in which the reader has a cursor, from the delivered
+   * mark on, in pages of 10,000 timelines.
    */
   have?: SyncPosition[];
   /**
-   * What the reader got, or read, of the last Sync: up to 1,024, each of another
-   * timeline, all or nothing. They are applied before anything is read; if they fail the
-   * call fails, unless partial_success is set, and if the reading fails later they stand.
+   * acks moves the reader's cursors before anything is read, usually to acknowledge the previous Sync. It takes up to
+   * 1,024 items for distinct timelines. If an item fails, none is applied and the call fails, unless partial_success is
+   * set. If the read fails afterwards, the acknowledgements stand. Without it, no cursor moves.
    */
   acks?: AckItem[];
   /**
-   * Of the whole answer, as it is encoded. At most 4 MiB; 0 is 2 MiB. One message is
-   * returned even if it is larger.
+   * max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first message
+   * that exceeds the limit is still returned.
    */
   max_bytes?: number;
-  /** Messages of each timeline. At most 1,000; 0 is 100. */
+  /** limit is the largest number of entries to return for each timeline. The default is 100, and the maximum is 1,000. */
   limit?: number;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
-  /** next_page_token of the answer before. Only without have. */
+  /**
+   * page_token continues with the reader's next 10,000 timelines: give the next_page_token of the previous response. It
+   * cannot be combined with have. Without it, the call starts with the reader's first timeline.
+   */
   page_token?: string;
-  /** As in AckRequest, for acks: those that fail are in failed_acks, and hold up nothing. */
+  /**
+   * partial_success lets the call continue if some items of acks fail, and reports those in failed_acks. Without it,
+   * one failed item fails the call.
+   */
   partial_success?: boolean;
 }
 
 export interface ReviseRequest {
+  /** timeline is the id of the timeline to which the message was appended. It is required. */
   timeline?: string;
   /**
-   * The message to revise: one that was appended to this timeline, not an entry of an inbox
-   * nor a revision entry.
+   * seq_id selects the message to revise by its SeqId. It must not name an inbox entry or a revision entry. Exactly one
+   * of seq_id and target_message_id is required.
    */
   seq_id?: string;
-  /** The call revises the message that has this id. Give either this field or seq_id. */
+  /** target_message_id selects the message to revise by its id. Exactly one of seq_id and target_message_id is required. */
   target_message_id?: string;
   /**
-   * If given, the call fails with REVISION_CONFLICT unless it is the message's revision; 0
-   * asks for a message that was never revised.
+   * expected_revision makes the call fail with REVISION_CONFLICT unless the message has this revision number. 0 matches
+   * a message that was never revised. Without it, the revision is unconditional.
    */
   expected_revision?: string;
   /**
-   * The id of the revision, 1 to 255 bytes, which no message of the timeline has. A retry has
-   * the same one.
+   * message_id is the idempotency key of the revision itself, in 1 to 255 bytes. It is required, must differ from all
+   * other ids in the timeline, and must be repeated in a retry.
    */
   message_id?: string;
-  /** Who revises, at most 255 bytes. The message keeps its own sender. */
+  /**
+   * sender names the user, or USER#DEVICE, who makes the revision, in at most 255 bytes. The message keeps its own
+   * sender. Without it, the revision entry has no sender, except that a redaction by the verb moderate can get the
+   * caller's name.
+   */
   sender?: string;
+  /** content edits the message. Editing a redacted message fails with REDACTED. */
   content?: RevisedContent;
   /**
-   * Must be true. Takes type, payload and attributes away, for good: also from earlier
-   * revisions. docs/concepts/deletion.md says when they are gone from disks.
+   * redact removes the type, payload and attributes of the message and of all its revisions for good. If set, it must
+   * be true. See docs/concepts/deletion.md for when the content leaves the disks.
    */
   redact?: boolean;
 }
 
 export interface ReadRequest {
+  /**
+   * timeline is the id of the timeline to read. It is required. The call fails with TIMELINE_NOT_FOUND if the timeline
+   * does not exist.
+   */
   timeline?: string;
-  /** With this message. 1 is the first. */
+  /**
+   * from_seq_id starts the page at this SeqId, inclusive. The first message has SeqId 1, and 0 is refused. If the
+   * timeline does not hold the SeqId, the page starts at the nearest entry in the direction of the read.
+   */
   from_seq_id?: string;
-  /** Just before this message; always backward. */
+  /** before_seq_id starts the page just before this SeqId, and reads backward. It must be at least 1. */
   before_seq_id?: string;
-  /** With the last message; always backward. */
+  /** newest starts the page at the newest entry, and reads backward. If set, it must be true. */
   newest?: boolean;
-  /** Forward with the first message not before, or backward with the last message not after this server time. */
+  /**
+   * from_time starts the page at this server time, inclusive. A forward read starts at the first entry at or after
+   * the time, and a backward read at the last entry at or before it.
+   */
   from_time?: string;
   /**
-   * The page starts with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
-   * such message, or the reader does not see it.
+   * from_message_id starts the page at the message with this id, inclusive. The call fails with MESSAGE_NOT_FOUND if
+   * the timeline has no such message, or the reader may not see it.
    */
   from_message_id?: string;
   /**
-   * The page has the message with this id in its middle. If one side has too few messages, the other side fills the
-   * limit. The read goes forward, has no end, and implies messages_only as a backward read does. The answer has
-   * older_seq_id for the page before, and next_seq_id for the page after.
+   * around_message_id centers the page on the message with this id. If one side has too few messages, the other side
+   * fills the page. The read must go forward and have no end, and it implies messages_only as a backward read does.
+   * Continue with older_seq_id for older messages, and with next_seq_id for newer ones. An unknown id fails with
+   * MESSAGE_NOT_FOUND.
    */
   around_message_id?: string;
-  /** With this entry. */
+  /** to_seq_id ends the read at this SeqId, inclusive. It must be at least 1. */
   to_seq_id?: string;
-  /** Forward with the last message not after, or backward with the first message not before this server time. */
+  /**
+   * to_time ends the read at this server time, inclusive. A forward read ends at the last entry at or before the
+   * time, and a backward read at the first entry at or after it.
+   */
   to_time?: string;
   /**
-   * The read ends with the message that has this id. The call fails with MESSAGE_NOT_FOUND if the timeline has no
-   * such message, or the reader does not see it.
+   * to_message_id ends the read at the message with this id, inclusive. The call fails with MESSAGE_NOT_FOUND if the
+   * timeline has no such message, or the reader may not see it.
    */
   to_message_id?: string;
   /**
-   * A forward read selects the messages whose client_time is at or after this time, and a backward read those at or
-   * before it. Messages without a client time are left out. Pages stay in the order of SeqIds, so give this field with
-   * each page.
+   * from_client_time filters by client_time: a forward read returns the messages at or after this time, and a backward
+   * read those at or before it. Messages without a client time are left out. Pages stay in SeqId order, so repeat this
+   * field for each page. Without it, this side of the range is open.
    */
   from_client_time?: string;
   /**
-   * A forward read selects the messages whose client_time is at or before this time, and a backward read those at or
-   * after it. Messages without a client time are left out. Give this field with each page.
+   * to_client_time filters by client_time: a forward read returns the messages at or before this time, and a backward
+   * read those at or after it. Messages without a client time are left out. Repeat this field for each page. Without
+   * it, this side of the range is open.
    */
   to_client_time?: string;
   /**
-   * The read leaves out the message that its start names by id, and the messages exactly at from_time or
-   * from_client_time. A start by SeqId is not affected, so later pages can repeat this field.
+   * exclude_from makes the start exclusive: it leaves out the message of from_message_id or around_message_id, and the
+   * messages exactly at from_time or from_client_time. It does not affect a start by SeqId, so later pages can repeat
+   * it. Without it, those bounds are inclusive.
    */
   exclude_from?: boolean;
   /**
-   * The read leaves out the message of to_message_id, and the messages exactly at to_time or to_client_time. An end by
-   * SeqId is not affected.
+   * exclude_to makes the end exclusive: it leaves out the message of to_message_id, and the messages exactly at to_time
+   * or to_client_time. It does not affect to_seq_id. Without it, those bounds are inclusive.
    */
   exclude_to?: boolean;
   /**
-   * The read leaves out redacted messages, and they do not count against the limit. The entries of their redactions
-   * stay, unless the read has or implies messages_only.
+   * without_redacted leaves out redacted messages, which then do not count against limit. The revision entries of the
+   * redactions stay, unless the read has or implies messages_only. Without it, a redacted message is returned with
+   * empty content.
    */
   without_redacted?: boolean;
-  /** At most 1,000; 0 is 100. */
+  /** limit is the largest number of entries in the page. The default is 100, and the maximum is 1,000. */
   limit?: number;
   /**
-   * Only the messages that a screen draws, without the entries of edits, reactions, recalls and expiries. An edited
-   * message has its newest content, and a recalled one stays without content. An expired one stays only as the root of
-   * a thread. The page may end early: see next_seq_id. Not with without_content.
-   * A backward read implies it, unless it has tags, with_previous_digests or without_content.
+   * messages_only returns only the messages that a chat screen shows, and leaves out reactions and revision entries. An
+   * edited message has its newest content, a redacted message stays without content, and an expired message stays only
+   * as the root of a thread with replies. It cannot be combined with without_content. Without it, a forward read
+   * returns all kinds of entries. A backward read implies it, unless the read has tags, with_previous_digests or
+   * without_content.
    */
   messages_only?: boolean;
   /**
-   * Only the entries of this user, or of one device if it has the form user#device. Empty selects all. The page may end
-   * early: see next_seq_id.
+   * sender returns only the entries that this user sent, or that one device sent if it has the form USER#DEVICE. That
+   * includes the user's edits and reactions, unless the read has or implies messages_only. Without it, the page has the
+   * entries of all senders.
    */
   sender?: string;
   /**
-   * Of the whole answer, as it is encoded. At most 4 MiB, which is what gRPC clients receive
-   * by default; 0 is 2 MiB. One message is returned even if it is larger.
+   * max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first message
+   * that exceeds the limit is still returned.
    */
   max_bytes?: number;
+  /**
+   * direction says whether the page extends from its start towards newer or older entries. Without it, the read goes
+   * backward with before_seq_id or newest, and forward otherwise.
+   */
   direction?: Direction;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
   /**
-   * The user, or USER#DEVICE, who reads. In a conversation, the call gets what that user's own token would get. Nothing
-   * before the floor of the reader's cursor is returned. A call with ack needs a reader.
+   * reader names the user, or USER#DEVICE, for whom the caller reads. In a conversation, the call returns only what
+   * that user's own token would get. The page has nothing before the reader's floor, the mark that hides earlier
+   * entries from that reader. It is required with ack. Without it, the call uses the caller's own permissions, and no
+   * floor applies.
    */
   reader?: string;
   /**
-   * Acknowledges the page before this one, before anything is read. If that fails the
-   * read fails; if the read fails later, the acknowledgement stands.
+   * ack moves the reader's cursor before the page is read, usually to acknowledge the previous page. If the
+   * acknowledgement fails, the call fails. If the read fails afterwards, the acknowledgement stands. Without it, no
+   * cursor moves.
    */
   ack?: ReadAck;
   /**
-   * Leaves out the payloads and attributes of messages, and sets all digests and content hashes to
-   * zeros. The verb inspect then allows the call too, unless it names a reader.
+   * without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
+   * zeros. The verb inspect then suffices, unless the request names a reader. It cannot be combined with messages_only,
+   * tags, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
+   * messages come with their content.
    */
   without_content?: boolean;
   /**
-   * Only the messages that have one of these tags, of which there may be 16; see docs/reference/tags.md. This field
-   * and the next four do not go with without_content.
+   * tags returns only the messages that have at least one of these tags; see docs/reference/tags.md. It takes up to 16
+   * tags, and cannot be combined with without_reactions, without_replies or without_content. Without it, the read does
+   * not filter by tag.
    */
   tags?: string[];
-  /** Leaves out the messages that give a reaction or take one back. Not with tags. */
+  /**
+   * without_reactions leaves out the messages that add or remove a reaction. It cannot be combined with tags or
+   * without_content. Without it, the page includes reactions, unless the read has or implies messages_only.
+   */
   without_reactions?: boolean;
-  /** Leaves out the messages that are in a thread. Not with tags. */
+  /**
+   * without_replies leaves out the messages that reply in a thread. It cannot be combined with tags or without_content.
+   * Without it, the page includes replies.
+   */
   without_replies?: boolean;
-  /** Asks for summaries, for the reader's user or else for the caller. */
+  /**
+   * with_summaries fills summaries in the response with each message's counts of reactions and replies, as seen by the
+   * reader's user, or by the caller if there is no reader. It cannot be combined with without_content. Without it,
+   * summaries is empty.
+   */
   with_summaries?: boolean;
-  /** Asks for previous_digests, by which each message of a page with gaps can be checked. */
+  /**
+   * with_previous_digests fills previous_digests in the response, so that a client can verify each message of a
+   * filtered page. It cannot be combined with without_content. Without it, previous_digests is empty.
+   */
   with_previous_digests?: boolean;
   /**
-   * Leaves out the messages whose timers have run out, and the entries of their expiry. The root of a thread that still
-   * has replies stays. It goes with the other options for tags.
+   * without_expired leaves out the messages whose timers have run out, and the revision entries of their expiry. The
+   * root of a thread that still has replies stays. It cannot be combined with without_content. Without it, an expired
+   * message is returned with empty content, unless the read has or implies messages_only.
    */
   without_expired?: boolean;
 }
 
 export interface VerifyRequest {
+  /** timeline is the id of the timeline to compare. It is required. */
   timeline?: string;
   /**
-   * 1 to 1,024, in rising order of SeqId: what the client has computed, or was told. Those of
-   * messages that are gone are passed over; it is MESSAGE_NOT_FOUND if all are.
+   * points lists 1 to 1,024 digests that the client has computed or received, in ascending SeqId order. Points of
+   * trimmed entries are skipped, and the call fails with MESSAGE_NOT_FOUND if no point is left to compare.
    */
   points?: VerifyPoint[];
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
 }
 
 export interface ListCursorsRequest {
+  /** timeline lists the cursors of all readers of this timeline. */
   timeline?: string;
+  /**
+   * reader lists the cursors of this user, or USER#DEVICE, in all timelines that the caller may see, each with its
+   * unread count.
+   */
   reader?: string;
   /**
-   * With timeline: only cursors with at least this read_seq_id. In a conversation these are the readers of that
-   * message: the cursors of users, and not of devices, whose from_seq_id is not after it.
+   * read_at_least returns only the cursors whose read mark is at or after this SeqId, and requires timeline. In a
+   * conversation, the result is the users who have read that message: it leaves out devices, and cursors whose
+   * from_seq_id is after the message. With 0, no cursor is left out.
    */
   read_at_least?: string;
-  /** With timeline: no cursors in the reply, only their count. Takes no page_token. */
+  /**
+   * count_only returns the number of matching cursors in count, and no cursors. It requires timeline, and cannot be
+   * combined with page_token. Without it, the call returns cursors.
+   */
   count_only?: boolean;
-  /** At most 1,000; 0 is 100. */
+  /** page_size is the largest number of cursors in the page. The default is 100, and the maximum is 1,000. */
   page_size?: number;
-  /** next_page_token of the page before. */
+  /**
+   * page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+   * Without it, the call returns the first page.
+   */
   page_token?: string;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
-  /** With reader: the order of the timelines. */
+  /**
+   * order sorts the cursors of a reader. Without it, a reader's cursors come in the order in which their timelines were
+   * created, and a timeline's cursors in byte order of the readers.
+   */
   order?: CursorOrder;
   /**
-   * With reader: only its cursors in these timelines, up to 1,000 and each once, on one page.
-   * Where it has none it gets one without marks, which says what is unread.
+   * timelines returns the reader's cursors in only these timelines, up to 1,000 distinct ones, on one page. Where the
+   * reader has no cursor, the response has one without marks, which still has the unread count. It requires reader, and
+   * cannot be combined with order, page_size or page_token. Without it, the call lists all of the reader's cursors.
    */
   timelines?: string[];
   /**
-   * With reader: each cursor has a preview. A page then ends at max_bytes, which is at most 4 MiB;
-   * 0 is 2 MiB. With timelines, which has one page, the call fails there instead.
+   * with_previews adds a preview with the newest message to each cursor, and requires reader. Without it, the cursors
+   * have no preview.
    */
   with_previews?: boolean;
+  /**
+   * max_bytes limits the encoded size of a response with previews. The default is 2 MiB, and the maximum is 4 MiB. The
+   * page ends at the limit, but a request with timelines fails with INVALID_ARGUMENT instead.
+   */
   max_bytes?: number;
   /**
-   * With timeline: if the conversation has more participants than this, the answer has receipt_counts in place of
-   * cursors.
+   * counts_above returns receipt_counts in place of cursors if the conversation has more participants than this. It
+   * requires timeline, and cannot be combined with count_only, read_at_least or page_token. Without it, the call never
+   * returns receipt_counts.
    */
   counts_above?: number;
 }
 
+/**
+ * SignalRequest is a signal: a note to connected devices that is never stored. A gateway also delivers signals to
+ * devices in this form.
+ */
 export interface SignalRequest {
-  /** 1 to 1,000. The caller needs what an append to each would need. */
+  /**
+   * timelines lists the 1 to 1,000 timelines whose followers receive the signal. It is required. A signal that a device
+   * receives has exactly one timeline.
+   */
   timelines?: string[];
-  /** At most 255 bytes each. */
+  /**
+   * sender names who sends the signal, in at most 255 bytes. A caller needs the verb append-as to leave it empty, or to
+   * name anyone but itself or one of its devices.
+   */
   sender?: string;
+  /**
+   * type is the application's name for the kind of signal, such as "typing". It has at most 255 bytes, and may be
+   * empty.
+   */
   type?: string;
-  /** At most 16 KiB. */
+  /** payload is the content of the signal. It has at most 16 KiB, and may be empty. */
   payload?: string;
 }
 
-/** Watch replaces what the session watches, and is answered by done. What the user may not read is left out. */
+/**
+ * Watch replaces the set of users and timelines whose presence and receipts the session receives. The gateway leaves
+ * out, without an error, whatever the user may not read.
+ */
 export interface Watch {
-  /** Up to 1,024 users. The presence of each comes at once, and after each change. It needs read on presence/USER. */
+  /**
+   * presence lists up to 1,024 users. The session receives the presence of each at once, and after each change. That
+   * needs the verb read on presence/USER. If the list is empty, the session watches nobody's presence.
+   */
   presence?: string[];
-  /** Up to 32 timelines. A receipt comes whenever anybody acknowledges something in one of them. */
+  /**
+   * receipts lists up to 32 timelines. The session receives a receipt whenever any reader acknowledges something in one
+   * of them. If the list is empty, the session watches no timeline's receipts.
+   */
   receipts?: string[];
   /**
-   * Asks for frames "receipts" in their place: five times a second at most, with the newest receipt of each
-   * reader, and up to 256 readers in a frame. Set it only if the welcome has merges_receipts.
+   * merge_receipts asks for the receipts in batches, as frames "receipts", at most five times a second. A batch has
+   * only the newest receipt of each reader, and up to 256 readers in a frame. If the field is false, each receipt
+   * arrives at once in a frame "receipt".
    */
   merge_receipts?: boolean;
 }
 
 export interface SetParticipantsRequest {
-  /** It is created if it does not exist, unless the call only removes. It must not begin with "inbox/". */
+  /**
+   * timeline is the id of the conversation. It is required, and must not begin with "inbox/". The call creates the
+   * timeline if it does not exist, unless the call only removes users.
+   */
   timeline?: string;
-  /** Up to 1,000 users together, each once. One that is there already, or not, is no error. */
+  /**
+   * add lists the users to add or change, and may be empty. A user who is already a participant is no error. One call
+   * takes up to 1,000 distinct users in add and remove together.
+   */
   add?: Join[];
+  /**
+   * remove lists the users to remove, and may be empty. A user who is not a participant is no error. A removal also
+   * deletes the user's cursors, and takes the user's inbox out of the recipient set.
+   */
   remove?: string[];
   /**
-   * With fan-out, which is the default, the inbox of each of up to 10,000 participants is in the
-   * recipient set. Without it there may be 1,000,000, who read the timeline itself.
-   * Turning it on also turns always_fan_out on, unless the request names that.
+   * fan_out keeps each participant's inbox in the recipient set, for up to 10,000 participants. If it is false, the
+   * conversation is a channel of up to 1,000,000 participants, who read the timeline itself. Turning it on also turns
+   * always_fan_out on, unless the request sets that field. Without it, the setting stays as it is, and a new
+   * conversation has it on.
    */
   fan_out?: boolean;
-  /** Hides the cursors of each participant from the others. */
+  /**
+   * private_read_marks hides each participant's cursors from the other participants. Without it, the setting stays as
+   * it is, and a new conversation has it off.
+   */
   private_read_marks?: boolean;
-  /** If given, the call fails with RECIPIENTS_CONFLICT unless it is the version of the conversation. */
+  /**
+   * expected_version makes the call fail with RECIPIENTS_CONFLICT unless the conversation has this version. Without it,
+   * the change is unconditional.
+   */
   expected_version?: string;
   /**
-   * Appended in the same log entry, for the participants after the change. It has no timeline of its
-   * own, no fan_out and no advance_sender_cursor. If it is a duplicate, the call changes nothing.
+   * message is appended atomically with the change, and goes to those who are participants afterwards. Its timeline
+   * must be empty or that of the request, and it must have neither fan_out nor advance_sender_cursor. If the message is
+   * a duplicate, the whole call counts as a retry and changes nothing. Without it, the call appends nothing to the
+   * conversation.
    */
   message?: AppendRequest;
   /**
-   * Every append goes to the recipient set, whether or not it asks for that. That is the default. It needs
-   * fan-out.
+   * always_fan_out delivers every append to the recipient set, even one that does not ask for fan-out. It needs fan_out
+   * to reach the participants, and is refused in a channel whose channel_above is 0. Without it, the setting stays as
+   * it is, and a new conversation with fan-out has it on.
    */
   always_fan_out?: boolean;
-  /** Lets participants with the role reader give reactions. */
+  /**
+   * readers_react lets participants with the role reader give reactions. Without it, the setting stays as it is. A new
+   * conversation has it on, unless it is created without fan-out and without messenger.
+   */
   readers_react?: boolean;
-  /** Refuses the tag @all from participants who are no moderators. */
+  /**
+   * moderators_mention_all refuses the tag @all from participants who are not moderators. Without it, the setting stays
+   * as it is, and a new conversation has it off.
+   */
   moderators_mention_all?: boolean;
-  /** Replies count and notify only for the followers of their thread, until those read the thread. */
+  /**
+   * collapsed_threads makes a reply count as unread and notify only for the followers of its thread, until they read
+   * that thread; see docs/reference/tags.md. Without it, the setting stays as it is, and a new conversation has it on.
+   */
   collapsed_threads?: boolean;
-  /** The conversation has at most two participants, and one who blocks the other gets nothing more from it. */
+  /**
+   * direct makes the conversation a one-to-one chat. It then has at most two participants, and refuses the messages of
+   * a participant whom the other has blocked. Without it, the setting stays as it is, and a new conversation has it
+   * off.
+   */
   direct?: boolean;
-  /** Other participants do not learn that a user has cleared or hidden the conversation. */
+  /**
+   * private_deletions hides from other participants that a user has cleared or hidden the conversation. Without it, the
+   * setting stays as it is, and a new conversation has it on.
+   */
   private_deletions?: boolean;
   /**
-   * Gives an older conversation the settings that a new one has, unless this request sets them otherwise:
-   * collapsed_threads, private_deletions, readers_react, quiet_reactions, and with fan-out always_fan_out. Unless they
-   * are set already, it also allows each user 8 reactions on a message, and sets channel_above to 10,000. A
-   * conversation that is created without fan-out and without this field has readers_react off.
+   * messenger applies the defaults of a new conversation to an existing one, except for the settings that this request
+   * names. It turns on collapsed_threads, private_deletions, readers_react, quiet_reactions and, with fan-out,
+   * always_fan_out. Unless they are already set, it also sets reaction_limits.per_user to 8 and channel_above to
+   * 10,000. Without it, an existing conversation keeps its settings.
    */
   messenger?: boolean;
   /**
-   * The user for whom a backend adds participants. The call fails with PERMISSION_DENIED if a new participant has
-   * blocked that user, or the caller.
+   * added_by names the user on whose behalf a backend adds participants. The call fails with PERMISSION_DENIED if a new
+   * participant has blocked that user or the caller. Without it, only blocks of the caller count.
    */
   added_by?: string;
-  /** A reaction goes only to the inboxes of its sender and of its target's author, and changes no dialog. */
+  /**
+   * quiet_reactions delivers a reaction only to the inboxes of its sender and of the author of the message that it
+   * reacts to. Such a reaction changes no dialog. Without it, the setting stays as it is, and a new conversation has it
+   * on.
+   */
   quiet_reactions?: boolean;
   /**
-   * Changes the limits that it has, and keeps the other. If it is empty, it removes both. With the metadata
-   * "tidemark-edit: whole", it replaces both.
+   * reaction_limits sets the allowed reaction keys, the number of reactions per user, or both. A value with only one
+   * limit keeps the other, unless the call has the metadata "tidemark-edit: whole". An empty value removes both limits.
+   * Without it, the limits stay as they are, and a new conversation allows any key and 8 reactions per user on a
+   * message.
    */
   reaction_limits?: ReactionLimits;
-  /** A join that brings more participants than this turns fan-out off. It is at most 10,000, and 0 means never. */
+  /**
+   * channel_above turns fan-out off when a join takes the number of participants above this value, which is at most
+   * 10,000. With 0, a join to a full conversation fails instead. Without it, the setting stays as it is, and a new
+   * conversation has 10,000.
+   */
   channel_above?: number;
 }
 
 export interface ListParticipantsRequest {
-  /** Its participants, in byte order of the users. */
+  /** timeline lists the participants of this conversation, in byte order of their names. */
   timeline?: string;
-  /** Its participations, in byte order of the timelines. */
+  /** user lists this user's records in all conversations that the caller may see, in byte order of the timeline ids. */
   user?: string;
-  /** At most 1,000; 0 is 100. */
+  /** page_size is the largest number of records in the page. The default is 100, and the maximum is 1,000. */
   page_size?: number;
-  /** next_page_token of the page before. */
+  /**
+   * page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+   * Without it, the call returns the first page.
+   */
   page_token?: string;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
-  /** Only with timeline: lists its kept deletions in place of its participants. It needs the verb ack-any. */
+  /**
+   * kept_deletions lists what former participants have cleared or hidden of the conversation, in place of its
+   * participants. It requires timeline and the verb ack-any. Without it, the call lists participants.
+   */
   kept_deletions?: boolean;
 }
 
 export interface UpdateDialogsRequest {
-  /** The caller needs what an Ack of this reader needs. */
+  /**
+   * user is the name of the user whose dialogs change. It is required. The caller needs the same permissions as for an
+   * Ack with this user as the reader.
+   */
   user?: string;
   /**
-   * 1 to 100, each of another timeline. All or nothing, unless partial_success is set. One fails with
-   * TIMELINE_NOT_FOUND or PERMISSION_DENIED as an AckItem does, and with INVALID_ARGUMENT if the user
-   * has no dialog there.
+   * updates lists 1 to 100 updates for distinct timelines. Either all are applied or none, unless partial_success is
+   * set. An update fails with TIMELINE_NOT_FOUND or PERMISSION_DENIED where an Ack would, and with INVALID_ARGUMENT if
+   * the user has no dialog in the timeline.
    */
   updates?: DialogUpdate[];
-  /** An update that fails is in failed, and the others are done. */
+  /**
+   * partial_success applies the valid updates even if others fail, and reports those in failed. Without it, one failed
+   * update fails the call.
+   */
   partial_success?: boolean;
 }
 
 export interface ListDialogsRequest {
-  /** The caller needs what ListCursors of this reader needs, and sees the same timelines. */
+  /**
+   * user is the name of the user whose dialogs to list. It is required. For a user other than itself, the caller needs
+   * the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+   */
   user?: string;
-  /** Only timelines whose ids begin with it, in the totals too. */
+  /**
+   * prefix restricts the list and the totals to the timelines whose ids begin with it. Without it, they cover all of
+   * the user's dialogs.
+   */
   prefix?: string;
-  /** At most 1,000; 0 is 100. */
+  /** page_size is the largest number of dialogs in the page. The default is 100, and the maximum is 1,000. */
   page_size?: number;
-  /** next_page_token of the page before. A dialog that has moved up since is not listed again. */
+  /**
+   * page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+   * Without it, the call returns the first page. A dialog that has moved up in the meantime does not appear on later
+   * pages.
+   */
   page_token?: string;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
+  /**
+   * with_previews adds to each dialog its preview, and the other fields that say so in Dialog. Without it, those fields
+   * are unset.
+   */
   with_previews?: boolean;
-  /** A page ends there, but has at least one dialog. At most 4 MiB; 0 is 2 MiB. */
+  /**
+   * max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first dialog
+   * that exceeds the limit is still returned.
+   */
   max_bytes?: number;
+  /** with_hidden also lists the dialogs that the user has hidden. Without it, the list leaves them out. */
   with_hidden?: boolean;
 }
 
 export interface SyncDialogsRequest {
-  /** These two are as in ListDialogsRequest. */
+  /**
+   * user is the name of the user whose dialogs to sync. It is required. For a user other than itself, the caller needs
+   * the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+   */
   user?: string;
+  /**
+   * prefix restricts the dialogs and the totals to the timelines whose ids begin with it. Without it, they cover all of
+   * the user's dialogs.
+   */
   prefix?: string;
-  /** That of the last answer that the client has stored. Without one, all dialogs come. */
+  /**
+   * sync_token is the opaque sync_token of the last response that the client has stored. Without it, the call returns
+   * all dialogs.
+   */
   sync_token?: string;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
+  /**
+   * with_previews adds to each dialog its preview, and the other fields that say so in Dialog. Without it, those fields
+   * are unset.
+   */
   with_previews?: boolean;
-  /** An answer ends there, or after 1,000 dialogs. At most 4 MiB; 0 is 2 MiB. */
+  /**
+   * max_bytes limits the encoded size of the response, which also ends after 1,000 dialogs. The default is 2 MiB, and
+   * the maximum is 4 MiB.
+   */
   max_bytes?: number;
 }
 
 export interface CountTagsRequest {
+  /** timeline is the id of the timeline in which to count. It is required. */
   timeline?: string;
-  /** Nothing before its floor counts. Read marks and own reactions are those of its user, or else of the caller. */
+  /**
+   * reader names the user, or USER#DEVICE, whose read marks and own reactions the counts use. Entries before the
+   * reader's floor, the mark that hides earlier history, do not count. Without it, the counts use the caller's marks
+   * and reactions, and no floor applies.
+   */
   reader?: string;
-  /** Up to 100 tags to count, and up to 100 messages to summarize. Give at least one of either. */
+  /** tags lists up to 100 tags whose messages to count. At least one of tags and seq_ids is required. */
   tags?: string[];
+  /**
+   * seq_ids lists up to 100 messages whose reactions and replies to count. At least one of tags and seq_ids is
+   * required.
+   */
   seq_ids?: string[];
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
 }
 
 /**
- * Open shows a conversation, and is answered by opened. It subscribes, but leaves out the messages that the session gets
- * through the user's inbox. It also brings the conversation's receipts. A session has at most 32 open conversations.
- * A refusal comes as a frame "ended". That frame, an unsubscribe and a subscribe each close the conversation.
+ * Open subscribes to a conversation that is on the device's screen. Unlike a plain subscription, it also brings the
+ * conversation's receipts, and leaves out the messages that the session receives through the user's inbox.
+ *
+ * A session has at most 32 open conversations. A refusal arrives as a frame "ended". That frame closes the
+ * conversation, and so does an unsubscribe or a subscribe for the same timeline.
  */
 export interface Open {
+  /** follow names the conversation, and where its messages begin. It is required, and must not set background. */
   follow?: Follow;
-  /** Up to 32 timelines to unsubscribe from first. That is done even if the cluster then fails. */
+  /**
+   * close lists up to 32 timelines to unsubscribe from first. They are closed even if the cluster then fails to answer.
+   * If the list is empty, all other subscriptions stay.
+   */
   close?: string[];
 }
 
 export interface ListThreadsRequest {
-  /** These two are as in ListDialogsRequest. */
+  /**
+   * user is the name of the user whose threads to list. It is required. For a user other than itself, the caller needs
+   * the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+   */
   user?: string;
+  /**
+   * prefix restricts the list to the conversations whose ids begin with it. Without it, the list covers all of the
+   * user's conversations.
+   */
   prefix?: string;
-  /** Only the threads of this conversation. */
+  /**
+   * timeline restricts the list to the conversation with this id. It is required with all. Without it, the list covers
+   * all conversations with the prefix.
+   */
   timeline?: string;
-  /** At most 100; 0 is 20. */
+  /** page_size is the largest number of threads in the page. The default is 20, and the maximum is 100. */
   page_size?: number;
-  /** next_page_token of the page before. */
+  /**
+   * page_token continues a listing: give the next_page_token of the previous response, and repeat the other fields.
+   * Without it, the call returns the first page.
+   */
   page_token?: string;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
+  /** with_previews adds to each thread its root message. Without it, Thread.root is absent. */
   with_previews?: boolean;
-  /** A page ends there, but has at least one thread. At most 4 MiB; 0 is 2 MiB. */
+  /**
+   * max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first thread
+   * that exceeds the limit is still returned.
+   */
   max_bytes?: number;
-  /** With timeline: lists each thread that the user follows, has left or has marked, by root and without counts. */
+  /**
+   * all lists every thread that the user follows, has left or has marked as read, in ascending order of the roots and
+   * without counts. It requires timeline. Without it, the call lists only followed threads with unread replies.
+   */
   all?: boolean;
 }
 
 export interface UpdateBlocksRequest {
-  /** The caller, or a user on whose timeline settings/USER the caller has the verb append-as. */
+  /**
+   * user is the name of the user whose list of blocked users changes. It is required. For a user other than itself, the
+   * caller needs the verb append-as on the timeline settings/USER.
+   */
   user?: string;
-  /** 1 to 100 other users together, each once. One that is blocked already, or not, is no error. A user can block 1,000. */
+  /**
+   * block lists other users to block. A user who is already blocked is no error. One call needs 1 to 100 distinct users
+   * in block and unblock together, and a user can block at most 1,000 in total.
+   */
   block?: string[];
+  /**
+   * unblock lists other users to unblock. A user who is not blocked is no error. One call needs 1 to 100 distinct users
+   * in block and unblock together.
+   */
   unblock?: string[];
 }
 
 export interface ListBlocksRequest {
+  /** user is the name of the user whose blocked users to list. It is required. */
   user?: string;
+  /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
 }
 
-/** A hit meets all conditions of the request. An empty field is no condition. */
+/** SearchRequest lists the conditions of a search. A hit meets all of them. */
 export interface SearchRequest {
-  /** Words and "phrases" that must occur, and -words that must not. At most 1,024 bytes and 64 words. */
+  /**
+   * query has the words and "quoted phrases" that a hit must contain, and with a leading "-" those that it must not
+   * contain; see docs/reference/search.md. It has at most 1,024 bytes and 64 words. If it is empty, any text matches.
+   */
   query?: string;
-  /** Only timelines whose ids begin with this. */
+  /** prefix limits the search to the timelines whose ids begin with it. If it is empty, any id matches. */
   prefix?: string;
-  /** Only this timeline. */
+  /** timeline limits the search to the timeline with this id. If it is empty, any timeline matches. */
   timeline?: string;
-  /** Only this sender. A user, such as "alice", includes its devices, such as "alice#phone". */
+  /**
+   * sender limits the search to the messages of this sender. A user, such as "alice", includes the user's devices, such
+   * as "alice#phone". If the field is empty, any sender matches.
+   */
   sender?: string;
+  /** type limits the search to the messages of this type. If it is empty, any type matches. */
   type?: string;
-  /** Attributes with exactly these values. At most 16. */
+  /**
+   * attributes lists attributes that a hit must have with exactly these values: at most 16, with 4 KiB together. If it
+   * is empty, any attributes match.
+   */
   attributes?: Record<string, string>;
-  /** The server time is at or after since, and before until. */
+  /** since is the earliest server time of a hit, inclusive. If it is absent, there is no lower bound. */
   since?: string;
+  /** until is the server time before which a hit must lie, exclusive. If it is absent, there is no upper bound. */
   until?: string;
-  /** Find timelines by the values of their attributes, in place of messages. */
+  /**
+   * timelines makes the call find timelines by the values of their attributes. It cannot be combined with sender or
+   * type. If it is false, the call finds messages.
+   */
   timelines?: boolean;
+  /** order says how the hits are sorted. By default, the newest hit comes first. */
   order?: SearchOrder;
-  /** 20 by default, at most 100. */
+  /** page_size is the largest number of hits on the page, at most 100. If it is 0, the limit is 20. */
   page_size?: number;
-  /** The next_page_token of the page before. Keep the other fields as they were. */
+  /**
+   * page_token is the next_page_token of the previous page. Keep the other fields as they were for that page. If it is
+   * empty, the call returns the first page.
+   */
   page_token?: string;
   /**
-   * The user, or USER#DEVICE, for whom the caller searches. In conversations, the search finds what that user's own
-   * token would find. Without a reader, the search has the caller's own rights.
+   * reader is the user, or USER#DEVICE, for whom the caller searches. In conversations, the search then finds what that
+   * user's own token would find. If the field is empty, the search has the caller's own rights.
    */
   reader?: string;
 }
 
-/** Report says what a device has stored, and what its user has read. Keep each mark until its report is confirmed. */
+/**
+ * Report tells the gateway what a device has stored, and what its user has read. The device must keep each mark until
+ * GatewayFrame.confirmed covers its report.
+ */
 export interface Report {
-  /** Counts the reports of a connection, from 1. */
+  /**
+   * number identifies the report in GatewayFrame.confirmed and ReportFailed. It counts the reports of a connection from
+   * 1. A number that is not above the previous one ends the session.
+   */
   number?: string;
-  /** 1 to 256, each of another timeline. */
+  /** marks holds 1 to 256 marks, each for a different timeline. It is required. */
   marks?: Mark[];
 }
 
 /**
- * History names the line of history that a cluster is on. When it is another one than before, as
- * after a restore, what a client has may not be what is here: see docs/build/after-a-restore.md.
+ * History identifies one unbroken line of a cluster's data. A restore or a recovery begins a new history, in which a
+ * client's stored data may no longer match; see docs/build/after-a-restore.md.
  */
 export interface History {
-  /** A UUID. It is empty until the cluster has a name. */
+  /** cluster_id is the UUID of the cluster. It is empty until the cluster has been given one. */
   cluster_id?: string;
-  /** Counts, from 1, how often the cluster was made of what was left of it. */
+  /**
+   * epoch starts at 1, and rises each time that the cluster is recovered from a surviving node or a standby is
+   * promoted.
+   */
   epoch?: number;
 }
 
+/** Welcome is the answer to a hello or a renew. It says that the device is signed in. */
 export interface Welcome {
+  /** user is the name of the session's user. */
   user?: string;
-  /** Send a ping, or any other frame, at least this often. A device that is silent for twice as long is dropped. */
+  /**
+   * heartbeat_millis is the longest time, in milliseconds, that the device should let pass without sending a ping or
+   * another frame. The gateway closes a WebSocket that is silent for twice as long.
+   */
   heartbeat_millis?: number;
-  /** When the token ends the session, unless it is renewed. It does not depend on the device's clock. */
+  /**
+   * expires_in_millis is the time in milliseconds until the token expires and the session ends, unless the device sends
+   * renew first. It does not depend on the device's clock. It is absent if the token does not expire.
+   */
   expires_in_millis?: string;
-  /** It is always true. */
+  /** merges_receipts says that the gateway supports Watch.merge_receipts. It is always true. */
   merges_receipts?: boolean;
-  /** It is always true. */
+  /** knows_dialogs says that the gateway supports the requests about dialogs. It is always true. */
   knows_dialogs?: boolean;
-  /** It is always true. */
+  /** knows_tags says that the gateway supports tags, including count_tags. It is always true. */
   knows_tags?: boolean;
-  /** It is always true. */
+  /** knows_withheld says that the gateway supports DeviceFrame.accept_withheld. It is always true. */
   knows_withheld?: boolean;
-  /** It is always true. */
+  /** knows_terms says that the gateway supports a message's expiry and thread as fields of their own. It is always true. */
   knows_terms?: boolean;
-  /** The gateway has a search server to pass searches to. */
+  /** searches is true if the gateway has a search server, and therefore accepts the request search. */
   searches?: boolean;
 }
 
+/** Pong is the answer to a Ping. */
 export interface Pong {
-  /** The gateway reaches a cluster that has a leader. Until it does, requests fail and no news comes. */
+  /**
+   * cluster_available is true if the gateway reaches a cluster that has a leader. While it is false, requests fail and
+   * no updates arrive.
+   */
   cluster_available?: boolean;
-  /** The gateway's wall clock, in milliseconds since 1970. A device can measure the offset of its own by it. */
+  /**
+   * clock_millis is the gateway's wall clock, in milliseconds since 1970. A device can use it to measure the offset of
+   * its own clock.
+   */
   clock_millis?: string;
 }
 
+/** Done is the answer to a successful request that has no result. */
 export interface Done {
 }
 
-/** Problem is an error as RFC 9457 has it. */
+/** Problem describes an error in the format of RFC 9457. The HTTP routes and the gateways use it. */
 export interface Problem {
-  /** The anchor of the reason in docs/errors.md, relative to the address that was called. */
+  /**
+   * type is the address of the reason's description in docs/errors.md. It is a path with an anchor, relative to the
+   * server that was called.
+   */
   type?: string;
-  /** The reason, such as MESSAGE_ID_CONFLICT. */
+  /** title is the reason for the error, such as MESSAGE_ID_CONFLICT. Programs should branch on this field. */
   title?: string;
-  /** The HTTP status. */
+  /** status is the HTTP status code of the error. */
   status?: number;
-  /** For people. */
+  /** detail describes the error for people. Programs should not parse it. */
   detail?: string;
-  /** What a program can use, such as the field. docs/errors.md lists it by reason. */
+  /**
+   * metadata holds details for programs, such as the name of an invalid field. It is empty if the reason has none. The
+   * keys of each reason are in docs/errors.md.
+   */
   metadata?: Record<string, string>;
-  /** When to come again, if that can help. The header Retry-After has it in whole seconds. */
+  /**
+   * retry_after_millis is how long to wait before a retry, in milliseconds. The header Retry-After has the same time,
+   * rounded up to whole seconds. The field is absent if waiting alone does not help.
+   */
   retry_after_millis?: number;
 }
 
 export interface AppendResponse {
+  /** seq_id is the SeqId of the message in its timeline. */
   seq_id?: string;
+  /**
+   * server_time is the time that the cluster assigned to the message. It is absent for a duplicate of a message that
+   * has been trimmed.
+   */
   server_time?: string;
+  /**
+   * digest is the 16-byte hash of the timeline up to and including the message. It is all zeros for a duplicate of a
+   * message that has been trimmed.
+   */
   digest?: string;
   /**
-   * The message was there before: the other fields are those of the first time. If the message has been trimmed since,
-   * only seq_id is known.
+   * duplicate is true if the request was a retry and changed nothing. The response then has the seq_id, server_time and
+   * digest of the first append, or only its seq_id if the message has been trimmed.
    */
   duplicate?: boolean;
-  /** Opaque. A session read with it sees this append. */
+  /** position is an opaque log position. A session read at this position sees this append. */
   position?: string;
-  /**
-   * How many inboxes got a reference, and the version of the recipient set that was used.
-   * 0 for a duplicate.
-   */
+  /** inboxes is the number of inboxes that got an entry for the message. It is 0 for a duplicate. */
   inboxes?: number;
+  /**
+   * recipients_version is the version of the recipient set that the message was delivered to. It is 0 for a duplicate,
+   * and if no recipient set was used.
+   */
   recipients_version?: string;
-  /** The version of the conversation, if the timeline has participants. Only the answer to a single append has it. */
+  /**
+   * participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+   * has no participants, and in the results of an atomic batch and of SetParticipants.
+   */
   participants_version?: string;
 }
 
 export interface AckResponse {
-  /** The resulting cursors, in the order of the items, without those that failed. */
+  /** cursors holds the resulting cursors in the order of items, without the items that failed. */
   cursors?: Cursor[];
+  /**
+   * position is an opaque log position. A session read at this position sees the moved cursors. It can be empty if
+   * every item failed.
+   */
   position?: string;
-  /** Only with partial_success. */
+  /** failed lists the items that failed, each with its error. It is empty without partial_success. */
   failed?: TimelineError[];
 }
 
 export interface SyncResponse {
   /**
-   * Only timelines with news, higher priorities first. Timelines of one priority get equal
-   * parts of the budget; which of them come first is drawn anew in each call. A timeline
-   * that ends before after_seq_id is there too, without messages and after those with some: see
-   * SyncTimeline.diverged. Otherwise the timeline was deleted. In a session or local read, the node may
-   * just be behind.
+   * timelines has an item for each timeline with something new, higher priorities first. Timelines of one priority
+   * share max_bytes equally, and which of them comes first is random. A timeline that ends before the client's
+   * after_seq_id is listed too, last and without messages. Unless that item has diverged, the timeline was deleted or,
+   * in a session or local read, the node may just be behind.
    */
   timelines?: SyncTimeline[];
   /**
-   * The budget or a limit ended before all news was sent: sync again from there. If it is
-   * false, what was asked for and is not in timelines is up to date.
+   * has_more is true if max_bytes or limit cut the response short. Sync again, starting after the entries received. If
+   * it is false, each requested timeline that is missing from timelines is up to date.
    */
   has_more?: boolean;
-  /** The reader has more timelines than this page asked for; empty on the last one. */
+  /**
+   * next_page_token is the opaque page_token for the reader's next 10,000 timelines. It is empty on the last page, and
+   * if the request lists timelines in have.
+   */
   next_page_token?: string;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
-  /** The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads. */
+  /**
+   * staleness_millis bounds the age of the data: the response reflects every write that was acknowledged more than this
+   * many milliseconds ago. It is 0 for a linearizable read.
+   */
   staleness_millis?: string;
+  /**
+   * history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+   * client has stored may no longer match the cluster's.
+   */
   history?: History;
   /**
-   * Only with partial_success: the acks that failed, as far as half of max_bytes allows, and how many
-   * did. Those of timelines that were deleted need not be repeated.
+   * failed_acks lists the items of acks that failed, as many as fit into half of max_bytes. Do not retry an item whose
+   * timeline was deleted. An item also fails if the digests in have show that its timeline has diverged. The list is
+   * empty without partial_success.
    */
   failed_acks?: TimelineError[];
+  /** failed_ack_count is the number of items of acks that failed, including those that did not fit into failed_acks. */
   failed_ack_count?: number;
 }
 
 export interface ReviseResponse {
-  /** The revision that was made, from 1. */
+  /** revision is the number of the new revision, starting at 1. */
   revision?: string;
-  /** Of its entry in the timeline. */
+  /** seq_id is the SeqId of the revision entry that the call appended, and not of the revised message. */
   seq_id?: string;
+  /** server_time is the time that the cluster assigned to the revision entry. */
   server_time?: string;
+  /** digest is the 16-byte hash of the timeline up to and including the revision entry. */
   digest?: string;
   /**
-   * The same revision was made before; the fields above are those of the first time. If its entry has been trimmed or
-   * compacted since, only seq_id is known.
+   * duplicate is true if the request was a retry and changed nothing. The response then has the revision, seq_id,
+   * server_time and digest of the first call, or only its seq_id if the revision entry has been trimmed or compacted.
    */
   duplicate?: boolean;
-  /** How many inboxes got a reference to the entry; 0 for a duplicate. */
+  /** inboxes is the number of inboxes that got an entry for the revision. It is 0 for a duplicate. */
   inboxes?: number;
+  /** position is an opaque log position. A session read at this position sees this revision. */
   position?: string;
-  /** The version of the conversation, if the timeline has participants. */
+  /**
+   * participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+   * has no participants.
+   */
   participants_version?: string;
 }
 
 export interface ReadResponse {
-  /** In rising order of SeqId in either direction, and contiguous unless the request leaves some out. */
+  /**
+   * messages holds the page in ascending SeqId order, whatever the direction of the read. The SeqIds are contiguous
+   * unless the request filters entries. A filtered page does a limited amount of work, so it can be short or even empty
+   * while has_more is true.
+   */
   messages?: Message[];
-  /** Of messages; 0 if there are none. */
+  /** first_seq_id is the SeqId of the first entry in messages, or 0 if the page is empty. */
   first_seq_id?: string;
+  /** last_seq_id is the SeqId of the last entry in messages, or 0 if the page is empty. */
   last_seq_id?: string;
-  /** There is more in the direction of the read, before its end. */
+  /**
+   * has_more is true if the read has not reached its end. Request the next page from next_seq_id, or if that is 0, from
+   * the SeqId that follows this page in the direction of the read.
+   */
   has_more?: boolean;
-  /** The digest before the first of messages. */
+  /**
+   * previous_digest is the timeline's digest just before the first entry in messages. A client verifies the page's
+   * digests starting from it. It is all zeros with without_content, and can be all zeros in an empty filtered page.
+   */
   previous_digest?: string;
-  /** The timeline as the same view shows it. */
+  /** timeline summarizes the timeline at the moment of the read. */
   timeline?: Timeline;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
-  /** The answer has every write that was acknowledged longer ago than this. It is 0 for linearizable reads. */
+  /**
+   * staleness_millis bounds the age of the data: the response reflects every write that was acknowledged more than this
+   * many milliseconds ago. It is 0 for a linearizable read.
+   */
   staleness_millis?: string;
-  /** Of ReadRequest.reader: what is before it was left out. 0 if there is none. */
+  /**
+   * floor_seq_id is the reader's floor: entries before this SeqId are hidden from the reader, and were left out. It is
+   * 0 if the request has no reader, or the reader has no floor.
+   */
   floor_seq_id?: string;
-  /** For those of messages that have reactions or replies, in the same order. They count up to timeline.last_seq_id. */
+  /**
+   * summaries counts the reactions and replies of the page's messages, up to timeline.last_seq_id and in the order of
+   * messages. A message has no item if it has no reactions, no replies and no thread that the user follows. The list is
+   * empty without with_summaries.
+   */
   summaries?: MessageSummary[];
   /**
-   * With has_more, if the request selects messages: the from_seq_id of the next page, which must name the same
-   * direction. Such a page does bounded work, so it may be short or even empty although there is more.
+   * next_seq_id is the from_seq_id of the next page, whose request must name the same direction. It is set if has_more
+   * is true and the read filters entries, as messages_only does, or has around_message_id, with_summaries or
+   * with_previous_digests. Otherwise it is 0, as in a plain forward read.
    */
   next_seq_id?: string;
-  /** For each of messages, the digest of the timeline's entry before it. */
+  /**
+   * previous_digests holds, for each entry in messages, the timeline's digest just before that entry. It is empty
+   * without with_previous_digests.
+   */
   previous_digests?: string[];
   /**
-   * A read with around_message_id sets this to the from_seq_id of the backward read that returns the page before. It is
-   * 0 if there is nothing older, and in all other reads.
+   * older_seq_id is the from_seq_id of the backward read that returns the preceding page, after a read with
+   * around_message_id. It is 0 if there is nothing older, and in all other reads.
    */
   older_seq_id?: string;
 }
 
 export interface VerifyResponse {
-  /** All points are those of the timeline, and so is everything before the last of them. */
+  /** equal is true if all compared points match. The client's copy then equals the timeline up to the last point. */
   equal?: boolean;
-  /**
-   * The last point up to which all is equal, or 0. If not equal, the first difference lies
-   * after it and not after differs_at_seq_id, which is that of the first point that differs.
-   */
+  /** equal_to_seq_id is the SeqId of the last point up to which both copies are equal. It is 0 if no point matched. */
   equal_to_seq_id?: string;
+  /**
+   * differs_at_seq_id is the SeqId of the first point that differs, or that the timeline does not reach. The first
+   * difference lies after equal_to_seq_id, and at or before this SeqId. It is 0 if equal is true.
+   */
   differs_at_seq_id?: string;
-  /** The digest of the timeline there; empty if the timeline ends before it. */
+  /**
+   * digest is the timeline's own digest at differs_at_seq_id. It is empty if equal is true, or if the timeline ends
+   * before that SeqId.
+   */
   digest?: string;
-  /** The timeline as the same view shows it. */
+  /** timeline summarizes the timeline at the moment of the comparison. */
   timeline?: Timeline;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
 }
 
 export interface ListCursorsResponse {
-  /** In the order that was asked for. */
+  /** cursors holds the page in the requested order. It is empty with count_only, and if receipt_counts is set. */
   cursors?: Cursor[];
-  /** Only with count_only. */
+  /** count is the number of matching cursors. It is 0 without count_only. */
   count?: string;
-  /** Empty on the last page. */
+  /** next_page_token is the opaque page_token of the next page. It is empty on the last page. */
   next_page_token?: string;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
+  /**
+   * history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+   * client has stored may no longer match the cluster's.
+   */
   history?: History;
-  /** Those of timelines that do not exist. */
+  /**
+   * failed lists, each with TIMELINE_NOT_FOUND, the items of the request's timelines that do not exist or that the
+   * caller may not read. It is empty if there are none.
+   */
   failed?: TimelineError[];
+  /**
+   * receipt_counts summarizes the cursors of a large conversation. It is absent unless the conversation has more
+   * participants than counts_above, and the caller may see their marks.
+   */
   receipt_counts?: ReceiptCounts;
 }
 
 export interface SignalResponse {
-  /** How many gateways it was passed to. Nobody knows whether a device gets it. */
+  /**
+   * gateways is the number of gateways to which the leader has forwarded the signal. It does not tell whether any
+   * device receives the signal. It is 0 if no gateway is attached, or if none has room for the signal.
+   */
   gateways?: number;
 }
 
 export interface SetParticipantsResponse {
-  /** Absent for a user who removes itself. */
+  /**
+   * conversation holds the version, size and settings after the call. It is absent if the caller has only removed
+   * itself and lacks the verb recipients.
+   */
   conversation?: Conversation;
-  /** Only if the request has a message. */
+  /** message is the result of appending the request's message. It is absent if the request has none. */
   message?: AppendResponse;
+  /** position is an opaque log position. A session read at this position sees this change. */
   position?: string;
 }
 
 export interface ListParticipantsResponse {
+  /** participants holds this page's records. It is empty if the request has kept_deletions. */
   participants?: Participant[];
-  /** Only with timeline. If its version changes from page to page, the pages are of different sets. */
+  /**
+   * conversation holds the conversation's version, size and settings. If the version differs between pages, the
+   * conversation changed during the listing. It is absent if the request has user or kept_deletions.
+   */
   conversation?: Conversation;
-  /** Empty on the last page. */
+  /** next_page_token is the opaque page_token of the next page. It is empty on the last page. */
   next_page_token?: string;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
-  /** Only with timeline: the version of its recipient set, which an append reports too. */
+  /**
+   * recipients_version is the version of the timeline's recipient set, as AppendResponse also reports it. It is 0 if
+   * the set was never written, or if the request has user or kept_deletions.
+   */
   recipients_version?: string;
-  /** Only if the request asks for them, in no stated order. A page may be empty although more follow. */
+  /**
+   * kept_deletions holds this page's records, in no particular order, if the request has kept_deletions. A page can be
+   * empty although more pages follow.
+   */
   kept_deletions?: KeptDeletion[];
 }
 
 export interface UpdateDialogsResponse {
+  /** failed lists the updates that failed, each with its error. It is empty without partial_success. */
   failed?: TimelineError[];
+  /**
+   * position is an opaque log position. A session read at this position sees the updates. It can be empty if every
+   * update failed.
+   */
   position?: string;
   /**
-   * The version of the dialogs that the call has changed. An answer whose applied_index is at least
-   * this shows the updates.
+   * version is the Dialog.version of the dialogs that the call has changed. A response whose applied_index is at least
+   * this value shows the updates. It can be 0 if every update failed.
    */
   version?: string;
 }
 
 export interface ListDialogsResponse {
+  /** dialogs holds the page: first the pinned dialogs, then the others, each group with the latest active_at first. */
   dialogs?: Dialog[];
+  /** totals holds the unread counts over all of the user's dialogs with the prefix, and not only over this page. */
   totals?: UnreadTotals;
-  /** Empty on the last page. */
+  /** next_page_token is the opaque page_token of the next page. It is empty on the last page. */
   next_page_token?: string;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
+  /**
+   * history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+   * client has stored may no longer match the cluster's.
+   */
   history?: History;
 }
 
 export interface SyncDialogsResponse {
-  /** Those that are new or may have changed in any field, in no order, and the hidden ones too. */
+  /**
+   * dialogs holds the dialogs that are new or may have changed in any field, including hidden ones, in no particular
+   * order. It is empty if nothing has changed.
+   */
   dialogs?: Dialog[];
-  /** Timelines in which the user has no dialog any more. */
+  /** removed lists the ids of the timelines in which the user no longer has a dialog. */
   removed?: string[];
   /**
-   * The whole list begins with this answer. When has_more is false, drop the dialogs that have not
-   * come since. It is set without a token, and if the token is too old, or of another history, user,
-   * prefix or set of grants.
+   * from_start is true if this response begins a full list instead of a list of changes. Once has_more is false, drop
+   * the stored dialogs that have not been returned since. It is true if the request has no token, or if the token is
+   * too old or belongs to another history, user, prefix or set of grants.
    */
   from_start?: boolean;
-  /** Call again at once, with the new token. */
+  /** has_more is true if more dialogs follow. Call again at once with the new sync_token. */
   has_more?: boolean;
-  /** Store it together with the dialogs. It is good on every node. */
+  /** sync_token is the opaque token for the next call, and is valid on every node. Store it atomically with the dialogs. */
   sync_token?: string;
-  /** Absent with has_more. */
+  /** totals holds the unread counts over all of the user's dialogs with the prefix. It is absent while has_more is true. */
   totals?: UnreadTotals;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
+  /**
+   * history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
+   * client has stored may no longer match the cluster's.
+   */
   history?: History;
-  /** As in ListBlocksResponse: list the blocks again if it has changed. Only the user itself gets it. */
+  /**
+   * blocks_version is the version of the user's list of blocked users, as in ListBlocksResponse.version. Call
+   * ListBlocks again when it changes. It is present only if the caller is that user, or the cluster has no access
+   * control.
+   */
   blocks_version?: string;
 }
 
 export interface CountTagsResponse {
-  /** One for each tag, in the order of the request. */
+  /** counts holds one count for each requested tag, in the order of the request. */
   counts?: TagCount[];
-  /** For those of seq_ids that the caller can see and that have reactions or replies. */
+  /**
+   * summaries counts the reactions and replies of the messages in seq_ids. A message has no item if the caller cannot
+   * see it, or if it has no reactions, no replies and no thread that the user follows.
+   */
   summaries?: MessageSummary[];
-  /** The timeline's last SeqId, up to which all was counted. */
+  /** last_seq_id is the timeline's last SeqId, up to which everything was counted. */
   last_seq_id?: string;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
 }
 
+/** Opened is the answer to an Open. It has the conversation's current cursors, or counts in place of them. */
 export interface Opened {
-  /** Up to 400 cursors that the user may see, without timeline and log_index. */
+  /**
+   * marks holds up to 400 cursors that the user may see, without timeline and log_index. It is empty if receipt_counts
+   * is present, if the conversation does not exist yet, or if the open was refused.
+   */
   marks?: Receipt[];
-  /** If there are more, list_cursors continues with this token. */
+  /**
+   * next_page_token is the page_token with which list_cursors returns the remaining cursors. It is empty if there are
+   * no more.
+   */
   next_page_token?: string;
-  /** In place of marks, if the conversation is large. */
+  /** receipt_counts replaces marks in a large conversation. It is absent in a small one. */
   receipt_counts?: ReceiptCounts;
 }
 
 export interface ListThreadsResponse {
+  /**
+   * threads holds the page, the thread with the latest reply first. With all, it is in ascending order of the roots
+   * instead.
+   */
   threads?: Thread[];
-  /** Empty on the last page. */
+  /** next_page_token is the opaque page_token of the next page. It is empty on the last page. */
   next_page_token?: string;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
 }
 
 export interface UpdateBlocksResponse {
+  /** position is an opaque log position. A session read at this position sees this change. */
   position?: string;
-  /** An answer whose applied_index is at least this shows the update. */
+  /**
+   * applied_index is the index of this change in the Raft log. A response whose applied_index is at least this value
+   * shows the change.
+   */
   applied_index?: string;
 }
 
 export interface ListBlocksResponse {
-  /** In byte order. */
+  /** users holds the names of all blocked users, in byte order. It is empty if the user blocks nobody. */
   users?: string[];
-  /** The log index of the last change, or 0 if the user has never blocked anybody. */
+  /** version is the Raft log index of the list's last change, or 0 if the user has never blocked anybody. */
   version?: string;
+  /**
+   * position is an opaque log position. A session read at this position sees data that is at least as new as this
+   * response.
+   */
   position?: string;
+  /** applied_index is the index of the last Raft log entry that the node had applied when it read the data. */
   applied_index?: string;
 }
 
 export interface SearchResponse {
+  /** hits holds the page, in the requested order. It is empty if nothing matches. */
   hits?: SearchHit[];
-  /** Empty on the last page. */
+  /** next_page_token is the opaque page_token for the next page. It is empty on the last page. */
   next_page_token?: string;
-  /** The hits on all pages. Absent if the caller may read too many timelines to list them. */
+  /**
+   * total is the number of hits on all pages together. It is absent if the caller may read too many timelines for the
+   * server to count exactly; see docs/reference/limits.md.
+   */
   total?: string;
-  /** The index has every change that was acknowledged longer ago than this. Absent while rebuilding. */
+  /**
+   * lag is how far the index may be behind the cluster: it has every change of messages that was acknowledged longer
+   * ago than this. The field does not cover the attributes of timelines. It is absent while the index is being rebuilt.
+   */
   lag?: string;
-  /** The index is being built from scratch, and hits may be missing. */
+  /** rebuilding is true while the server builds its index from scratch. Hits may then be missing. */
   rebuilding?: boolean;
-  /** The server indexes only the timelines whose ids begin with this. */
+  /**
+   * indexed_prefix is the prefix of the ids of the timelines that the server indexes. It is empty if the server indexes
+   * all timelines, or if a gateway has merged the responses of several servers.
+   */
   indexed_prefix?: string;
   /**
-   * The server keeps a window of time, and has not searched the messages before this server time. Absent if it keeps
-   * all messages, and in a search for timelines.
+   * indexed_since is the server time before which no message was searched, because the server indexes only a window of
+   * time. It is absent if the server indexes messages of any age, and in a search for timelines.
    */
   indexed_since?: string;
 }
 
+/** TailMessages holds consecutive entries of a subscribed timeline. */
 export interface TailMessages {
+  /** messages holds the entries in ascending SeqId order. */
   messages?: Message[];
-  /** The digest before the first of messages. */
+  /** previous_digest is the timeline's digest just before the first entry in messages. */
   previous_digest?: string;
   /**
-   * A hint for gateways and devices: each of the messages went to more than 32 inboxes, so nobody waits to see this
-   * one's delivered mark. It may be absent although that is so.
+   * crowded is a hint that each of the messages went to more than 32 inboxes. Nobody then waits for this recipient's
+   * delivered mark, so a gateway or device need not acknowledge at once. The hint can be false even for such messages.
    */
   crowded?: boolean;
 }
 
-/** TimelineMark is the data of the events "notice", "caught_up" and "trimmed". */
+/**
+ * TimelineMark names one SeqId of a timeline. It is the data of the Server-Sent Events "notice", "caught_up" and
+ * "trimmed", and of a gateway's frames head, caught_up and trimmed.
+ */
 export interface TimelineMark {
+  /** timeline is the id of the timeline. */
   timeline?: string;
-  /** The last SeqId of the timeline. Of "trimmed" it is the first one that is left. */
+  /** seq_id is the timeline's last SeqId. In a "trimmed" event or frame, it is instead the first SeqId that remains. */
   seq_id?: string;
 }
 
-/** Receipt is a cursor after an acknowledgement. */
+/** Receipt reports the state of a reader's cursor after an acknowledgement. */
 export interface Receipt {
+  /** timeline is the id of the cursor's timeline. It is empty in Opened.marks. */
   timeline?: string;
+  /** reader is the owner of the cursor, such as a user or USER#DEVICE. */
   reader?: string;
+  /**
+   * delivered_seq_id is the SeqId up to which the reader has received the timeline, inclusive. It is 0 if the reader
+   * has acknowledged nothing.
+   */
   delivered_seq_id?: string;
+  /**
+   * read_seq_id is the SeqId up to which the reader has read the timeline, inclusive. It is 0 if the reader has read
+   * nothing.
+   */
   read_seq_id?: string;
+  /**
+   * floor_seq_id is the first SeqId that the reader may see, for example after clearing the history. It is 0 if the
+   * cursor has no floor.
+   */
   floor_seq_id?: string;
-  /** The log index of the acknowledgement. Of two receipts for one cursor, the higher one counts. */
+  /**
+   * log_index is the log index of the acknowledgement. Of two receipts for the same cursor, the one with the higher
+   * index is the newer. The field is 0 in Opened.marks.
+   */
   log_index?: string;
-  /** The reader's user has acknowledged it, and nobody in its place. */
+  /**
+   * by_reader is true if the reader's own user has sent the acknowledgement. It is false if another caller has sent it
+   * on the user's behalf, and in a receipt that a gateway has built from a stored cursor.
+   */
   by_reader?: boolean;
-  /** As in Cursor. */
+  /**
+   * from_seq_id is the first SeqId for which the marks count as a receipt. Earlier messages were hidden from the
+   * reader's user, or were marked as read when the user joined. The field is 0 if the marks cover all messages.
+   */
   from_seq_id?: string;
 }
 
+/** Presence says with how many devices a user is online. */
 export interface Presence {
+  /** user is the name of the user. */
   user?: string;
-  /** The user's sessions at all gateways. 0 is offline. A user is always offline to those whom it has blocked. */
+  /**
+   * devices is the number of the user's sessions at all gateways. It is 0 if the user is offline, or has blocked the
+   * user who asks.
+   */
   devices?: number;
 }
 
-/** Receipts are of one watched timeline, and of different readers. */
+/** Receipts is a batch of receipts of one timeline. */
 export interface Receipts {
+  /** receipts holds up to 256 receipts, each of a different reader. */
   receipts?: Receipt[];
 }
 
+/** DialogsChanged tells a device that its user's dialogs may have changed, and that it should send sync_dialogs again. */
 export interface DialogsChanged {
-  /** The user's grants may have changed. Try again what was refused. */
+  /**
+   * access is true if the user's grants may have changed too. The device should then retry the subscriptions and
+   * requests that were refused.
+   */
   access?: boolean;
 }
 
-/** ReportFailed precedes the confirmation of a report of which something has failed. */
+/** ReportFailed says that all or part of a report has failed. It arrives before the confirmation that covers the report. */
 export interface ReportFailed {
+  /** number is the number of the report. */
   number?: string;
-  /** Any of its marks may not have been applied. Report them again, after the time that the problem names. */
+  /**
+   * problem is an error of the whole report, after which any of its marks may not have been applied. If it has
+   * retry_after_millis, report the marks again after that time. The field is absent if only single marks were refused.
+   */
   problem?: Problem;
-  /** The marks that were refused, as in AckResponse.failed. They hold up no others. */
+  /**
+   * stored lists the timelines whose stored_seq_id was refused, each with its error. A refused mark does not affect the
+   * others. The list is empty if none was refused.
+   */
   stored?: TimelineError[];
+  /**
+   * read lists the timelines whose read_seq_id or main_read_seq_id was refused, each with its error. A refused mark
+   * does not affect the others. The list is empty if none was refused.
+   */
   read?: TimelineError[];
 }
 
-/** Reacted has the new counts of an open conversation, a few times a second at most. */
+/**
+ * Reacted carries the new reaction counts of an open conversation that sets without_reactions. It arrives at most four
+ * times a second.
+ */
 export interface Reacted {
+  /** timeline is the id of the conversation. */
   timeline?: string;
-  /** The counts include the reactions up to this SeqId. */
+  /** last_seq_id is the SeqId up to which the counts include the reactions, inclusive. */
   last_seq_id?: string;
-  /** Of the messages whose reactions have changed. They have neither replies nor own. */
+  /**
+   * summaries holds the counts of the messages whose reactions have changed. The summaries have no reply counts, and
+   * never set own. The list can be empty if incomplete is true.
+   */
   summaries?: MessageSummary[];
-  /** Other counts may have changed too: ask for those on the screen. */
+  /**
+   * incomplete is true if the counts of other messages may have changed too. The device should then fetch the counts of
+   * the messages on its screen with count_tags.
+   */
   incomplete?: boolean;
 }
 
-/** ReceiptCounts stands for the cursors of a large conversation. */
+/** ReceiptCounts summarizes the cursors of a large conversation, in place of listing them. */
 export interface ReceiptCounts {
+  /** timeline is the id of the conversation. */
   timeline?: string;
   /**
-   * How many users have read each of the newest 20 messages, in rising order of SeqId. A message without an item has
-   * the count of the item before it.
+   * read says how many users have read each of the newest 20 messages that are not silent, in ascending SeqId order. A
+   * message without an item has the count of the preceding item. If there is no such message, the list has one item
+   * with zeros.
    */
   read?: ReadCount[];
-  /** The two users who have read furthest, and the two whose devices have stored most. One of two is not the viewer. */
+  /**
+   * highest holds the marks of the two users who have read furthest, and of the two whose devices have received most,
+   * each user once. In each pair, at least one user is not the viewer.
+   */
   highest?: UserMarks[];
-  /** The last SeqId that the counts cover. */
+  /** last_seq_id is the SeqId of the newest message that read covers, or 0 if it covers none. */
   last_seq_id?: string;
 }
 
 /**
- * Echo makes the answer to an append stand for a frame "messages", at the same place among the frames. The message has
- * the request's content, and the answer's seq_id, server_time and digest. Such an answer has no position, and is never a
- * duplicate.
+ * Echo makes the answer to an append also stand for the frame "messages" that would have delivered the same message, at
+ * the same place among the frames. The device builds the message from the content of its request, and from the answer's
+ * seq_id, server_time and digest. Such an answer has no position, and is never a duplicate.
  */
 export interface Echo {
   /**
-   * The entry of the user's inbox that has the message as its source. If this is 0, the answer stands for the message in
-   * its own timeline.
+   * inbox_seq_id is the SeqId of the entry in the user's inbox that refers to the message. If it is 0, the answer
+   * stands for the message in its own timeline, and not for an inbox entry.
    */
   inbox_seq_id?: string;
+  /** inbox_digest is the digest of the inbox entry. It is empty if inbox_seq_id is 0. */
   inbox_digest?: string;
-  /** Only if it differs from the message's. */
+  /**
+   * inbox_server_time is the server time of the inbox entry. It is absent if it equals the message's server time, or if
+   * inbox_seq_id is 0.
+   */
   inbox_server_time?: string;
-  /** As in Message. */
+  /** silent is true if the message is silent: it never counts as unread, and is never a preview. */
   silent?: boolean;
+  /** expires_at is when the message expires. It is absent if the message has no expiry. */
   expires_at?: string;
+  /**
+   * thread_seq_id is the SeqId of the root of the thread in which the message is a reply. It is 0 if the message is not
+   * a reply.
+   */
   thread_seq_id?: string;
 }
 
-/** Follow asks for the messages of a timeline, which need not exist yet. */
+/** Follow asks for the messages of one timeline: first the stored ones after a given SeqId, and then each new one. */
 export interface Follow {
+  /** timeline is the id of the timeline, which need not exist yet. It is required. */
   timeline?: string;
   /**
-   * The last SeqId that the device has, and its digest if the device knows it. A device that has what the
-   * timeline does not have is refused with DIVERGED.
+   * after_seq_id is the last SeqId that the device already has. The subscription begins with the next one. If the field
+   * is 0 and newest is false, the subscription begins with the oldest message.
    */
   after_seq_id?: string;
+  /**
+   * digest is the 16-byte digest of the entry after_seq_id in the device's copy. If the timeline does not have that
+   * entry with that digest, the subscription is refused with DIVERGED. If the field is empty, no digest is compared.
+   */
   digest?: string;
-  /** Begins after the last message instead. caught_up says which that is. */
+  /**
+   * newest makes the subscription begin after the timeline's last message, whose SeqId the frame caught_up reports. It
+   * must not be combined with after_seq_id. If it is false, after_seq_id sets the start.
+   */
   newest?: boolean;
   /**
-   * Leaves out reactions. The next message then has a gap, and an open conversation gets frames "reacted". Set it only
-   * in version 2.
+   * without_reactions leaves out the entries that are reactions. The message after them then has a gap, and an open
+   * conversation receives counts in frames "reacted" instead. The field needs version 2, and is not allowed for an
+   * inbox. If it is false, reactions arrive like other messages.
    */
   without_reactions?: boolean;
   /**
-   * Nobody looks at the timeline: no signals come, and silent entries may wait for another frame. Set it only in
-   * version 2.
+   * background says that the timeline is not on the screen. The subscription then receives no signals, and silent
+   * entries may be delayed until another frame is sent. The field needs version 2. If it is false, signals and all
+   * entries arrive at once.
    */
   background?: boolean;
 }
 
 /**
- * FanOut names inboxes: timelines that get an entry of their own, with their own SeqId,
- * which refers to the message; they are created if they do not exist. One that is named
- * twice gets one.
+ * FanOut names the inboxes that get a message. Each inbox gets an entry with its own SeqId that refers to the message,
+ * and is created if it does not exist. An inbox that is both listed and in the recipient set gets one entry.
  */
 export interface FanOut {
-  /** The recipient set of the message's timeline. */
+  /**
+   * recipients delivers the message to the timeline's recipient set, which SetRecipients and SetParticipants maintain.
+   * Without it, only the listed inboxes get the message, unless the conversation has always_fan_out or the call has
+   * only a participant's permissions.
+   */
   recipients?: boolean;
-  /** Up to 1,000, each once, and not the timeline itself. For more there is the recipient set. */
+  /**
+   * inboxes lists up to 1,000 distinct inboxes that get the message, and must not include the message's own timeline.
+   * For more, use the recipient set. An inbox whose user has blocked the sender is skipped. The list may be empty, and
+   * must be empty if the call has only a participant's permissions.
+   */
   inboxes?: string[];
 }
 
+/**
+ * AckItem sets a reader's marks in one timeline. It needs at least one mark. A value below the current mark changes
+ * nothing, and a value of 0 is refused, unless the request has rewind.
+ */
 export interface AckItem {
+  /**
+   * timeline is the id of the timeline. It is required, and the item fails with TIMELINE_NOT_FOUND if the timeline does
+   * not exist.
+   */
   timeline?: string;
   /**
-   * Beyond the last SeqId is an error, and so is 0. Less than the cursor has changes
-   * nothing. One of the three must be given.
+   * delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must be from 1
+   * to the timeline's last SeqId. Without it, the delivered mark moves only with the read mark.
    */
   delivered_seq_id?: string;
-  /** Implies delivered. */
+  /**
+   * read_seq_id raises the read mark, and the delivered mark with it: the reader has read all entries up to this SeqId.
+   * It must be from 1 to the timeline's last SeqId. Without it, the item marks nothing as read, unless it has
+   * main_read_seq_id.
+   */
   read_seq_id?: string;
   /**
-   * The first message that the reader may see, who joined late or cleared the history; at
-   * most one more than the last SeqId. It moves no other mark.
+   * floor_seq_id raises the floor, which hides all entries before this SeqId from a reader who joined late or cleared
+   * the history. It must be from 1 to the timeline's last SeqId plus 1, and moves no other mark. Without it, the floor
+   * stays as it is.
    */
   floor_seq_id?: string;
   /**
-   * In place of read_seq_id, or above it: raises the read mark, but leaves the replies in collapsed threads unread. Not
-   * with rewind.
+   * main_read_seq_id raises the read mark to this SeqId, but leaves the replies in collapsed threads unread; see
+   * docs/reference/tags.md. Give it in place of read_seq_id, or with a higher value. It cannot be combined with rewind.
+   * With 0, it has no effect.
    */
   main_read_seq_id?: string;
 }
 
+/** SyncPosition says how much of one timeline a client has. */
 export interface SyncPosition {
+  /** timeline is the id of the timeline to sync. It is required, but the timeline need not exist. */
   timeline?: string;
-  /** The last SeqId that the client has; 0 for none. */
+  /**
+   * after_seq_id starts the sync after this SeqId, the last one that the client has. With 0, it starts with the first
+   * entry.
+   */
   after_seq_id?: string;
-  /** What the reader has acknowledged as delivered. */
+  /**
+   * from_cursor starts the sync after the reader's delivered mark, or with the first entry if the reader has no
+   * cursor. If set, it must be true, and the request must have a reader.
+   */
   from_cursor?: boolean;
+  /**
+   * priority decides which timelines are served first if not everything fits into the response. Without it, the
+   * priority is normal.
+   */
   priority?: SyncPriority;
   /**
-   * Up to 64 digests that the client has of messages up to after_seq_id, in rising order of
-   * SeqId: that of after_seq_id says whether the timeline is still the one that was read, and
-   * earlier ones up to where. With after_seq_id only, and at most 20,000 in one call.
+   * digests lets the node check that the client's copy matches the timeline. The digest at after_seq_id detects a
+   * difference, and earlier ones locate it. It takes up to 64 digests of entries up to after_seq_id, in ascending SeqId
+   * order, with at most 20,000 in one call. It cannot be combined with from_cursor. Without it, the node checks only
+   * that the timeline reaches after_seq_id.
    */
   digests?: VerifyPoint[];
   /**
-   * Up to 64 intervals in rising order, for a client that has what lies between them. Other messages are left out of
-   * the answer, but count for its limits: begin the first one right after after_seq_id.
+   * only restricts the response to up to 64 intervals of SeqIds, in ascending order, for a client that already has the
+   * entries between them. Omitted entries still count against limit and max_bytes, so start the first interval right
+   * after after_seq_id. Without it, no entry is omitted.
    */
   only?: SeqInterval[];
-  /** Leaves out what a returning reader does not need. It goes with after_seq_id, and not with only. */
+  /**
+   * catch_up leaves out the entries that a reader does not need after an absence, such as other users' reactions. It
+   * cannot be combined with from_cursor or only. Without it, the response has every entry.
+   */
   catch_up?: CatchUp;
 }
 
-/** Consistency says what a read may show. The default is linearizable. */
+/** Consistency says how fresh the data of a read must be; see docs/concepts/guarantees.md. */
 export interface Consistency {
-  /** Everything acknowledged before the read began, by anyone. */
+  /** linearizable shows every write that was acknowledged to any client before the read began. */
   linearizable?: ConsistencyLinearizable;
   /**
-   * Everything up to a position that the client has seen. It fails with HISTORY_CHANGED if
-   * that is of another history.
+   * session shows at least every write up to a position that the client has received, so a client can read its own
+   * writes on any node.
    */
   session?: ConsistencySession;
-  /** Whatever this node has. */
+  /** local shows whatever the node has applied, which may be out of date. */
   local?: ConsistencyLocal;
 }
 
-/** RevisedContent names what an edit changes, which must be something. The message keeps all else but its salt. */
+/**
+ * RevisedContent says what an edit changes, and must name at least one change. The message keeps everything else except
+ * its salt, the random attribute tidemark.salt.
+ */
 export interface RevisedContent {
-  /** At most 255 bytes. An empty one clears the type. */
+  /**
+   * type replaces the message's type, and has at most 255 bytes. An empty value clears the type. Without this field,
+   * the type stays, unless replace is set.
+   */
   type?: string;
-  /** At most 256 KiB. An empty one clears the payload. */
+  /**
+   * payload replaces the message's payload, and has at most 256 KiB. An empty value clears the payload. Without this
+   * field, the payload stays, unless replace is set.
+   */
   payload?: string;
   /**
-   * Attributes with their new values. Afterwards the message has at most 4 KiB, all keys and values together.
-   * An empty tidemark.tags removes the tags.
-   * In a conversation, the cluster adds tidemark.salt if that is missing and has room.
+   * attributes adds or overwrites these attributes, and may be empty. Other attributes stay unless replace is set, and
+   * all together may have at most 4 KiB of keys and values. An empty tidemark.tags removes the tags. In a conversation,
+   * the cluster adds a new tidemark.salt if the edit has none and it fits.
    */
   attributes?: Record<string, string>;
-  /** Keys to remove, none of attributes, and at most 4 KiB together. */
+  /**
+   * remove_attributes lists the keys of the attributes to remove, at most 4 KiB together, and may be empty. A key must
+   * not also be in attributes. It cannot be combined with replace.
+   */
   remove_attributes?: string[];
   /**
-   * The message keeps nothing of its content but its thread. Not with remove_attributes. The metadata
-   * "tidemark-edit: whole" says the same, and nodes of release 0.6 accept it.
+   * replace discards all content that this edit does not give, except for the message's thread. The metadata
+   * "tidemark-edit: whole" has the same effect. It cannot be combined with remove_attributes. Without it, the edit
+   * changes only what it names.
    */
   replace?: boolean;
 }
 
+/** Direction says which way a read extends from its start. */
 export type Direction =
   | "DIRECTION_UNSPECIFIED"
   | "DIRECTION_FORWARD"
   | "DIRECTION_BACKWARD";
 
-/**
- * ReadAck moves the cursor of ReadRequest.reader in ReadRequest.timeline. 0 is not
- * given; one of them must be.
- */
+/** ReadAck moves the cursor of ReadRequest.reader in ReadRequest.timeline. At least one of its fields must be set. */
 export interface ReadAck {
+  /**
+   * delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must not
+   * exceed the timeline's last SeqId. With 0, only read_seq_id applies.
+   */
   delivered_seq_id?: string;
+  /**
+   * read_seq_id raises the read mark, and the delivered mark with it: the reader has read all entries up to this SeqId.
+   * It must not exceed the timeline's last SeqId. With 0, the read mark stays as it is.
+   */
   read_seq_id?: string;
 }
 
-/** VerifyPoint is the digest of one message, which stands for all messages up to it. */
+/** VerifyPoint is the digest of a timeline at one entry, which covers all entries up to there. */
 export interface VerifyPoint {
+  /** seq_id is the SeqId of the entry. It must be at least 1. */
   seq_id?: string;
-  /** 16 bytes. */
+  /** digest is the entry's digest, as in Message.digest. It must have 16 bytes. */
   digest?: string;
 }
 
+/** CursorOrder is the order in which ListCursors returns cursors. */
 export type CursorOrder =
   | "CURSOR_ORDER_UNSPECIFIED"
   | "CURSOR_ORDER_ACTIVITY";
 
-/** Join adds a participant, or changes one. */
+/** Join adds a participant to a conversation, or changes an existing participant. */
 export interface Join {
-  /** A principal without "/". */
+  /** user is the name of the user: 1 to 255 bytes, without "/" or "#". It is required. */
   user?: string;
-  /** If not given, a participant keeps its role, and a new one is a writer. */
+  /** role sets what the user may do. Without it, an existing participant keeps its role, and a new one becomes a writer. */
   role?: ParticipantRole;
   /**
-   * The first SeqId that the user may see: 1 for the whole history, or 0 for what follows the join.
-   * A participant never loses history that it has.
+   * first_seq_id is the first SeqId that the user may see, at most the timeline's last SeqId plus 1. With 1, the user
+   * sees the whole history. With 0, a new participant sees only what follows the join. For an existing participant,
+   * only a lower SeqId has an effect.
    */
   first_seq_id?: string;
   /**
-   * Sets the read mark of a new participant to the last message before the join, so its history is
-   * not unread.
+   * mark_read sets a new participant's read mark to the last message before the join. Without it, the history that the
+   * user may see counts as unread.
    */
   mark_read?: boolean;
 }
 
-/** ReactionLimits hold for new reactions. One that was given earlier stays, and can be taken back. */
+/** ReactionLimits restricts the new reactions in a conversation. An earlier reaction stays, and can still be removed. */
 export interface ReactionLimits {
-  /** Up to 32 allowed keys. Without any, all keys are allowed. */
+  /**
+   * keys lists up to 32 allowed reaction keys, such as emoji, of 1 to 64 bytes each. If it is empty, all keys are
+   * allowed.
+   */
   keys?: string[];
-  /** How many reactions one user may have on one message, up to 32. 0 sets no limit. */
+  /**
+   * per_user is the number of reactions that one user may have on one message, up to 32. With 0, there is no limit per
+   * user.
+   */
   per_user?: number;
 }
 
-/** DialogUpdate changes the fields that it has. Of two updates of one field, the later one in the log wins. */
+/**
+ * DialogUpdate changes one dialog, and must name at least one change. If two updates set the same field, the later one
+ * in the Raft log wins.
+ */
 export interface DialogUpdate {
+  /** timeline is the id of the conversation. It is required. */
   timeline?: string;
+  /**
+   * muted mutes the conversation if true, and unmutes it if false. A muted conversation does not count in the badge,
+   * and notifies only of mentions. It cannot be combined with notification_level. Without either, the mute stays as it
+   * is.
+   */
   muted?: boolean;
-  /** Only with muted set to true. A time that has passed ends the mute. */
+  /**
+   * muted_until ends the mute at this time, or at once if the time has passed. It requires muted set to true, or a
+   * notification_level that mutes. Without it, a new mute has no end.
+   */
   muted_until?: string;
+  /** pinned pins the dialog to the top of the list if true, and unpins it if false. Without it, the pin stays as it is. */
   pinned?: boolean;
+  /**
+   * marked_unread flags the dialog as unread if true, and clears the flag if false. The flag changes no count of
+   * messages. Without it, the flag stays until the read mark or the floor rises.
+   */
   marked_unread?: boolean;
-  /** These two only rise, as in AckItem. 0 changes nothing. */
+  /**
+   * read_seq_id raises the user's read mark to this SeqId, which must not exceed the timeline's last SeqId. A lower
+   * value than the current mark, or 0, leaves the mark as it is.
+   */
   read_seq_id?: string;
+  /**
+   * floor_seq_id raises the user's floor, which hides all entries before this SeqId. It is at most the timeline's last
+   * SeqId plus 1. A lower value than the current floor, or 0, changes nothing.
+   */
   floor_seq_id?: string;
   /**
-   * Raises the floor to this SeqId, and hides the conversation while it has no message from there on.
-   * Give one more than the last SeqId that the user has seen.
+   * hide_before_seq_id deletes the conversation for this user: it raises the floor to this SeqId, and hides the dialog
+   * until there is a message at or after it. Give the last SeqId that the user has seen, plus 1. With 0, it changes
+   * nothing.
    */
   hide_before_seq_id?: string;
-  /** A dialog has at most 1,024 bytes of keys and values. */
+  /**
+   * set_attributes adds or overwrites the app's own attributes of the dialog, and may be empty. Other attributes stay,
+   * and all together may have at most 1,024 bytes of keys and values.
+   */
   set_attributes?: Record<string, string>;
+  /**
+   * remove_attributes lists the keys of the dialog's attributes to remove, and may be empty. A key must not also be in
+   * set_attributes.
+   */
   remove_attributes?: string[];
-  /** Raises up to 16 read marks of tags, such as those of threads. */
+  /**
+   * read_tags raises the user's read marks for up to 16 tags, such as thread/SEQ to mark a thread as read. The list may
+   * be empty.
+   */
   read_tags?: TagMark[];
-  /** As in AckItem. */
+  /**
+   * main_read_seq_id raises the read mark to this SeqId, but leaves the replies in collapsed threads unread; see
+   * docs/reference/tags.md. With 0, it changes nothing.
+   */
   main_read_seq_id?: string;
-  /** In place of muted. Each level but EVERYTHING mutes, and may have muted_until. */
+  /**
+   * notification_level chooses which messages notify the user. Every level but NOTIFICATION_LEVEL_EVERYTHING mutes the
+   * dialog, and may have muted_until. It cannot be combined with muted. Without either, the level stays as it is.
+   */
   notification_level?: NotificationLevel;
   /**
-   * The roots of up to 16 collapsed threads together. A follower's unread replies are those from then on, or
-   * those after the thread's mark if read_tags of the same update has one.
+   * follow_threads lists the root SeqIds of collapsed threads that the user starts to follow, and may be empty. Later
+   * replies count as unread, or the replies after the thread's mark if read_tags in this update has one. An update
+   * takes up to 16 distinct threads in follow_threads and leave_threads together.
    */
   follow_threads?: string[];
+  /**
+   * leave_threads lists the root SeqIds of collapsed threads that the user stops following, and may be empty. The user
+   * follows again after replying, or after a new mention by name. An update takes up to 16 distinct threads in
+   * follow_threads and leave_threads together.
+   */
   leave_threads?: string[];
   /**
-   * Imports a KeptDeletion, for which the user needs no dialog. It needs the verb ack-any, and goes only with
-   * floor_seq_id and hide_before_seq_id.
+   * removed_before_seq_id imports a KeptDeletion for a former participant, who needs no dialog. It needs the verb
+   * ack-any. The update must have floor_seq_id or hide_before_seq_id, and no other change. With 0, the update is an
+   * ordinary one.
    */
   removed_before_seq_id?: string;
 }
 
+/** SearchOrder says how Search sorts its hits. */
 export type SearchOrder =
   | "SEARCH_ORDER_UNSPECIFIED"
   | "SEARCH_ORDER_NEWEST"
   | "SEARCH_ORDER_SCORE";
 
-/** Mark raises cursors. 0 leaves one as it is, and at least one must be given. */
+/** Mark raises the cursors of a device and its user in one timeline. At least one of its SeqIds must be above 0. */
 export interface Mark {
+  /** timeline is the id of the timeline. It is required. */
   timeline?: string;
-  /** The delivered mark of the reader USER#DEVICE. */
+  /**
+   * stored_seq_id raises the delivered mark of the reader USER#DEVICE to this SeqId. If it is 0, that mark stays as it
+   * is.
+   */
   stored_seq_id?: string;
-  /** The read mark of the reader USER. */
+  /** read_seq_id raises the read mark of the reader USER to this SeqId. If it is 0, it raises nothing. */
   read_seq_id?: string;
-  /** As in AckItem, for the reader USER. */
+  /**
+   * main_read_seq_id raises the read mark of the reader USER to this SeqId, but leaves the replies in collapsed threads
+   * unread. It has no effect unless it is above read_seq_id.
+   */
   main_read_seq_id?: string;
 }
 
+/** Cursor records how far one reader has received and read one timeline. */
 export interface Cursor {
+  /** timeline is the id of the cursor's timeline. */
   timeline?: string;
+  /** reader is the owner of the cursor: a user, or USER#DEVICE. */
   reader?: string;
+  /**
+   * delivered_seq_id is the delivered mark: the reader has received all entries up to this SeqId. It is 0 if the reader
+   * has acknowledged nothing.
+   */
   delivered_seq_id?: string;
   /**
-   * For a participant's device, this and floor_seq_id are the participant's, so the read mark can be above
-   * delivered_seq_id. A timeline's list has them under the user's name only.
+   * read_seq_id is the read mark: the reader has read all entries up to this SeqId, or none if it is 0. A participant's
+   * device shows the participant's read mark, which can exceed the device's delivered_seq_id. In a listing by timeline,
+   * only the user's own cursor has that shared mark.
    */
   read_seq_id?: string;
   /**
-   * When it last changed, or the reader acknowledged something again: then it may be up to a
-   * day old.
+   * updated_at is the time of the cursor's last change. An acknowledgement that moves no mark refreshes it at most once
+   * a day. It is absent if the reader has no stored cursor.
    */
   updated_at?: string;
-  /** The timeline's last SeqId. */
+  /** last_seq_id is the timeline's last SeqId. */
   last_seq_id?: string;
-  /** What is before it is not shown to the reader; 0 if there is no floor. */
+  /**
+   * floor_seq_id is the floor: entries before this SeqId are hidden from the reader. It is 0 if there is no floor. A
+   * participant's device shows the participant's floor. In a listing by timeline, only the user's own cursor has that
+   * shared floor.
+   */
   floor_seq_id?: string;
   /**
-   * How many messages the reader has not read: of those that the timeline holds, the ones
-   * after read_seq_id and not before floor_seq_id that are neither redacted nor silent and whose sender is
-   * not the reader's own user. A user is what stands before the first "#" of a reader or sender.
-   * Only in the cursors of a reader and in Sync.
+   * unread counts the messages after the read mark and not before the floor. It leaves out redacted and silent
+   * messages, and those of the reader's own user, which is the part of the name before the first "#"; see
+   * docs/concepts/unread-counts.md. It is present only in Sync, and in ListCursors by reader.
    */
   unread?: string;
   /**
-   * The server time of the timeline's newest message in a listing by reader, and else of its
-   * last entry.
+   * last_server_time is the server time of the timeline's last entry. In ListCursors by reader, it is the server time
+   * of the newest message instead.
    */
   last_server_time?: string;
-  /** Only with unread: the first SeqId that the timeline has for the caller. */
+  /** first_seq_id is the first SeqId that the timeline holds for the caller. It is 0 unless unread is present. */
   first_seq_id?: string;
-  /** Only with with_previews. */
+  /**
+   * preview holds what a list of conversations shows for the timeline. It is absent unless the request has
+   * with_previews.
+   */
   preview?: Preview;
-  /** Only with unread: how many of those messages have the tag @USER or @all, and the oldest of them, or 0. */
+  /**
+   * unread_mentions counts the unread messages that mention the reader's user with the tag @USER or @all. It is 0
+   * unless unread is present.
+   */
   unread_mentions?: string;
+  /**
+   * next_mention_seq_id is the SeqId of the oldest unread message that mentions the reader's user. It is 0 if there is
+   * none, or if unread is absent.
+   */
   next_mention_seq_id?: string;
   /**
-   * Only in the cursors of a timeline: the marks are no receipt for the messages before this SeqId. Those were hidden
-   * from the reader's user, or marked as read by its join. It is 0 if the marks cover all messages.
+   * from_seq_id is the first SeqId for which the marks count as receipts. Earlier messages were hidden from the
+   * reader's user, or were marked as read when the user joined. It is set only among the cursors of a timeline, and is
+   * 0 if the marks cover all messages.
    */
   from_seq_id?: string;
 }
 
-/** TimelineError says which timeline of a call for many failed, and why. */
+/** TimelineError reports the failure of one timeline in a call that names many. */
 export interface TimelineError {
+  /** timeline is the id of the timeline whose item failed. */
   timeline?: string;
+  /** error says why the item failed. */
   error?: Error;
 }
 
-/** SyncTimeline is what is new in one timeline. */
+/** SyncTimeline holds what is new in one timeline. */
 export interface SyncTimeline {
+  /**
+   * timeline summarizes the timeline at the moment of the read. For a timeline that was deleted or does not exist, its
+   * last_seq_id is 0.
+   */
   timeline?: Timeline;
-  /** The position that the client had. */
+  /** after_seq_id is the SeqId after which the sync started: the request's after_seq_id, or the reader's delivered mark. */
   after_seq_id?: string;
-  /** In rising order, and contiguous unless SyncPosition.only was given. There may be none if others took the budget. */
+  /**
+   * messages holds the new entries in ascending SeqId order. They are contiguous unless the request has only or
+   * catch_up. The list can be empty if other timelines used up max_bytes.
+   */
   messages?: Message[];
-  /** The digest before the first of messages. */
+  /**
+   * previous_digest is the timeline's digest just before the first entry in messages. It is normally empty if there are
+   * no messages.
+   */
   previous_digest?: string;
+  /** has_more is true if the timeline has further entries that this response does not include. */
   has_more?: boolean;
-  /** If not 0, what lies between after_seq_id and this SeqId is gone; messages start here. */
+  /**
+   * trimmed_to_seq_id is the timeline's first remaining SeqId if entries that the client lacks are gone. The sync
+   * continues from there. It is 0 if no such entry is gone.
+   */
   trimmed_to_seq_id?: string;
   /**
-   * Of the reader, if there is one, with what is unread. Messages do not start before its
-   * floor_seq_id, and there are none if the timeline ends before it: go on from there.
+   * cursor is the reader's cursor, with its unread count. It is absent if the request has no reader. Entries before the
+   * cursor's floor_seq_id are hidden, so continue from there even if messages is empty.
    */
   cursor?: Cursor;
   /**
-   * The client has what this timeline does not have, as after a restore of older data. There
-   * are no messages then: delete what the client has after the last equal message, which
-   * Verify finds, and sync from there.
+   * diverged is set if the client has entries that the timeline does not have, as after a restore of older data. The
+   * item then has no messages. Find the last equal entry with Verify, delete the client's entries after it, and sync
+   * from there.
    */
   diverged?: Diverged;
-  /** Only with SyncPosition.catch_up. */
+  /**
+   * caught_up says how far a sync with catch_up has advanced. It is absent without catch_up, and if the sync did not
+   * advance in this timeline.
+   */
   caught_up?: CaughtUp;
 }
 
-/** Message is one message of a timeline. */
+/**
+ * Message is one entry of a timeline. An entry is an appended message, a revision entry that announces an edit or a
+ * redaction (revises is set), or an inbox entry that refers to a message of another timeline (source is set).
+ */
 export interface Message {
+  /** timeline is the id of the timeline that holds this entry. For an inbox entry, it is the id of the inbox. */
   timeline?: string;
+  /** seq_id is the number of the entry in its timeline. SeqIds start at 1 and have no gaps. */
   seq_id?: string;
+  /**
+   * message_id is the id that the sender gave the message. A revision entry has the id of the revision, and an inbox
+   * entry has the id of the source message.
+   */
   message_id?: string;
+  /**
+   * sender is the user, or USER#DEVICE, who sent the message. In a revision entry, it names the author of the revision.
+   * It is empty if the request named no sender.
+   */
   sender?: string;
+  /**
+   * type is the application's name for the kind of payload, as of the newest edit. It is empty if the sender gave none,
+   * or if the content is redacted, withheld or gone.
+   */
   type?: string;
+  /**
+   * payload is the body of the message, as of the newest edit. It is empty if the sender gave none, if the content is
+   * redacted, withheld or gone, or if the request has without_content.
+   */
   payload?: string;
+  /**
+   * attributes holds the message's key-value pairs, as of the newest edit. It is empty if the message has none, if the
+   * content is redacted, withheld or gone, or if the request has without_content.
+   */
   attributes?: Record<string, string>;
-  /** As the sender said; absent if it did not. */
+  /**
+   * client_time is the time that the sender gave the message. It is absent if the sender gave none, and in a revision
+   * entry.
+   */
   client_time?: string;
-  /** The cluster clock when the leader proposed it. It never runs backwards within a timeline. */
+  /**
+   * server_time is the time on the cluster's clock when the leader proposed the entry. It never decreases within a
+   * timeline.
+   */
   server_time?: string;
-  /** Closes the digest chain up to this message; see docs/reference/format.md. */
+  /**
+   * digest is a 16-byte hash of the timeline up to and including this entry. Equal digests mean equal timelines up to
+   * there; see docs/reference/format.md. It is all zeros if the request has without_content.
+   */
   digest?: string;
   /**
-   * Of an entry of an inbox: the message that it refers to, which message_id, sender, type,
-   * payload, attributes and client_time are those of.
+   * source names the message that an inbox entry refers to. The entry shows that message's message_id, sender, type,
+   * payload, attributes and client_time. The field is absent in all other entries.
    */
   source?: Source;
   /**
-   * Of a message that was edited or redacted: type, payload and attributes are those of the
-   * newest revision then, or empty. Of an entry of an inbox it is the source's.
+   * revision describes the newest edit or the redaction of the message. It is absent if the message was never revised.
+   * An inbox entry has the value of its source message.
    */
   revision?: Revision;
   /**
-   * Of a revision entry: which message was revised. message_id and sender are those of the
-   * revision; type, payload and attributes are those of the revised message, as long as this
-   * is its newest revision. Of an entry of an inbox it is the source's.
+   * revises marks a revision entry, and names the message that was edited or redacted. The entry carries that message's
+   * type, payload and attributes until a newer revision replaces them. The field is absent in all other entries. An
+   * inbox entry has the value of its source.
    */
   revises?: Revises;
   /**
-   * It was appended with the attribute "tidemark.silent": it is unread to nobody, and no preview.
-   * This stays after a redaction. Of an entry of an inbox it is the source's.
+   * silent is true if the message was appended with the attribute "tidemark.silent". A silent message is never unread
+   * and never a preview. The flag survives a redaction. An inbox entry has the value of its source message.
    */
   silent?: boolean;
   /**
-   * The content has expired, and its removal is late: type, payload and attributes are empty. Only a call with the
-   * header "tidemark-accept: withheld" gets such a message. Any other call fails with WITHHELD.
+   * withheld is set if the message has expired but the cluster is late in removing it. The type, payload and attributes
+   * are then empty. Only a call with the header "tidemark-accept: withheld" receives such a message. Other calls fail
+   * with WITHHELD or wait; see docs/reference/tags.md.
    */
   withheld?: Withheld;
   /**
-   * The terms of the message, which the digest does not cover: its expiry and its thread. Redactions keep both. A
-   * revision entry has those that its message had after that revision, and an entry of an inbox those of its source.
-   * When the message disappears; absent if it lasts.
+   * expires_at is the time at which the message disappears. It is absent if the message has no timer. The digest does
+   * not cover this field, and a redaction keeps it. A revision entry or an inbox entry has the value of the message
+   * that it refers to.
    */
   expires_at?: string;
   /**
-   * The root of the thread that the message replies to, or 0. An edit that names another thread moves the message,
-   * unless the conversation has collapsed threads.
+   * thread_seq_id is the SeqId of the root of the thread that the message replies to, or 0 if the message is not a
+   * reply. An edit that names another thread moves the message, unless the conversation has collapsed threads. The
+   * digest does not cover this field, and a redaction keeps it. A revision entry has the value after that revision, and
+   * an inbox entry has the value of its source message.
    */
   thread_seq_id?: string;
-  /** A hint that the entries just before this one are reactions. Of an entry of an inbox it is the source's. */
+  /**
+   * gap describes the entries directly before this message that a reader may not have received and can skip, such as
+   * reactions that were not delivered to every inbox. It is only a hint, and is usually absent. In an inbox entry, it
+   * refers to the source timeline.
+   */
   gap?: Gap;
 }
 
+/** Timeline summarizes a timeline. */
 export interface Timeline {
+  /** timeline is the id of the timeline. */
   timeline?: string;
+  /**
+   * first_seq_id is the SeqId of the oldest entry that the timeline holds for the caller. If there is none, it is
+   * last_seq_id plus 1.
+   */
   first_seq_id?: string;
+  /**
+   * last_seq_id is the SeqId of the newest entry, even if that entry has been trimmed. It is 0 if the timeline has
+   * never had an entry.
+   */
   last_seq_id?: string;
   /**
-   * How many messages it holds. Revision entries, and entries of an inbox whose message is
-   * gone, have a SeqId and are none.
+   * count is the number of messages that the timeline holds. Revision entries, and inbox entries whose message is gone,
+   * have a SeqId but do not count.
    */
   count?: string;
-  /** Of the messages. Entries of an inbox count nothing. */
+  /**
+   * bytes is the total size of the ids, senders, types, payloads and attributes of the messages that the timeline
+   * holds. Inbox entries add nothing.
+   */
   bytes?: string;
+  /** created_at is the time at which the timeline was created, or created again after a deletion. */
   created_at?: string;
-  /** The server time of the last entry, which may be an edit, a redaction or an expiry. */
+  /** last_server_time is the server time of the last entry, which may record an edit, a redaction or an expiry. */
   last_server_time?: string;
-  /** The digest of the last entry. */
+  /**
+   * digest is the 16-byte hash of the timeline up to and including its last entry. It is all zeros if the request has
+   * without_content.
+   */
   digest?: string;
   /**
-   * The digest of the entry before first_seq_id, if that is above 1: what is retained can
-   * still be verified from its start.
+   * trimmed_digest is the timeline's digest just before first_seq_id, from which a client can verify the remaining
+   * entries. It is empty if first_seq_id is 1.
    */
   trimmed_digest?: string;
-  /** Only in the answers of GetTimeline, ListTimelines and UpdateTimeline. */
+  /**
+   * attributes holds the key-value pairs that UpdateTimeline has set. Only GetTimeline, ListTimelines and
+   * UpdateTimeline return it.
+   */
   attributes?: Record<string, string>;
-  /** How many participants it has. Only in the answers of GetTimeline and ListTimelines. */
+  /** participant_count is the number of participants. Only GetTimeline and ListTimelines set it. */
   participant_count?: string;
   /**
-   * The server time of the newest message that is not silent; absent if the timeline holds none. No edit, redaction,
-   * expiry or reaction changes it. Only in the answers of GetTimeline and ListTimelines.
+   * active_at is the server time of the newest message that is not silent. Edits, redactions, expiries and reactions do
+   * not change it. Only GetTimeline and ListTimelines set it, and it is absent if the timeline holds no such message.
    */
   active_at?: string;
 }
 
-/** MessageSummary is what later messages say of one message. */
+/** MessageSummary counts the reactions and replies to one message. */
 export interface MessageSummary {
+  /** seq_id is the SeqId of the message. */
   seq_id?: string;
-  /** Up to 32, in the order in which their keys appeared. A redacted message has none. */
+  /**
+   * reactions holds a count for each reaction key, up to 32, in the order in which the keys first appeared. It is empty
+   * if the message has no reactions or is redacted.
+   */
   reactions?: ReactionCount[];
-  /** The count of the tag thread/SEQ; absent if that is 0. */
+  /** replies counts the replies in the message's thread, which have the tag thread/SEQ. It is absent if there are none. */
   replies?: TagCount;
-  /** The user follows the message's collapsed thread. */
+  /** following is true if the user follows the message's collapsed thread. */
   following?: boolean;
 }
 
-/** Conversation describes the participants of a timeline as a whole. */
+/**
+ * Conversation holds the settings of a timeline with participants, and the number of its participants. SetParticipants
+ * changes both.
+ */
 export interface Conversation {
-  /** Counts the changes. A call that changes nothing leaves it. It is 0 before the first one. */
+  /** version rises with each call that changes the participants or the settings. It is 0 before the first such call. */
   version?: string;
+  /** count is the number of participants. */
   count?: string;
+  /**
+   * fan_out is true if the participants' inboxes are in the recipient set. If it is false, the conversation is a
+   * channel, whose participants read the timeline itself.
+   */
   fan_out?: boolean;
+  /** private_read_marks is true if participants cannot see each other's cursors. */
   private_read_marks?: boolean;
+  /** always_fan_out is true if every append goes to the recipient set, even one that does not ask for fan-out. */
   always_fan_out?: boolean;
+  /** readers_react is true if participants with the role reader may give reactions. */
   readers_react?: boolean;
+  /** moderators_mention_all is true if only moderators, among the participants, may use the tag @all. */
   moderators_mention_all?: boolean;
+  /**
+   * collapsed_threads is true if a reply counts as unread and notifies only for the followers of its thread; see
+   * docs/reference/tags.md.
+   */
   collapsed_threads?: boolean;
+  /**
+   * direct is true for a one-to-one chat. It has at most two participants, and refuses the messages of a participant
+   * whom the other has blocked.
+   */
   direct?: boolean;
+  /** private_deletions is true if other participants cannot see that a user has cleared or hidden the conversation. */
   private_deletions?: boolean;
+  /**
+   * quiet_reactions is true if a reaction goes only to the inboxes of its sender and of the author of the message that
+   * it reacts to.
+   */
   quiet_reactions?: boolean;
-  /** Absent if there are none. */
+  /** reaction_limits restricts new reactions. It is absent if the conversation sets no limits. */
   reaction_limits?: ReactionLimits;
+  /** channel_above is the number of participants above which a join turns fan-out off. It is 0 if joins never do so. */
   channel_above?: number;
 }
 
-/** Participant is a user in a conversation. */
+/** Participant records one user's membership in one conversation. */
 export interface Participant {
+  /** timeline is the id of the conversation. */
   timeline?: string;
+  /** user is the name of the user. */
   user?: string;
+  /** role says what the user may do. It is unspecified only in a Change that reports a removal. */
   role?: ParticipantRole;
-  /** The first SeqId that the user may see. To the user, the timeline looks as if it was trimmed there. */
+  /**
+   * first_seq_id is the first SeqId that the user may see. To the user, the timeline looks as if all earlier entries
+   * were trimmed.
+   */
   first_seq_id?: string;
+  /** joined_at is the time at which the user joined. It is absent in the change feed. */
   joined_at?: string;
 }
 
-/** KeptDeletion is what a user has deleted of a conversation that it has left. It holds when the user joins again. */
+/**
+ * KeptDeletion records what a former participant has cleared or hidden of a conversation. It applies again if the user
+ * rejoins.
+ */
 export interface KeptDeletion {
+  /** user is the name of the former participant. */
   user?: string;
+  /**
+   * floor_seq_id is the user's floor: the user has cleared the entries before this SeqId. It is 0 if the user has
+   * cleared nothing.
+   */
   floor_seq_id?: string;
+  /**
+   * hidden_before_seq_id is the highest DialogUpdate.hide_before_seq_id that the user has given, or 0 if the user has
+   * never hidden the conversation.
+   */
   hidden_before_seq_id?: string;
-  /** One more than the last SeqId at the user's latest removal. */
+  /** removed_before_seq_id is the timeline's last SeqId at the user's latest removal, plus 1. */
   removed_before_seq_id?: string;
 }
 
 /**
- * Dialog is the state of one user in one conversation. A participant has one from its join to its
- * removal. Another user has one while it has a cursor. Timelines below "inbox/" and "settings/" have none.
+ * Dialog is the state of one user in one conversation: marks, unread counts and settings such as a mute. A participant
+ * has a dialog from its join to its removal, and any other user while it has a cursor. Timelines below "inbox/" and
+ * "settings/" have no dialogs.
  */
 export interface Dialog {
+  /** timeline is the id of the conversation. */
   timeline?: string;
-  /** Absent for a user who is no participant. */
+  /** role says what the user may do. It is unspecified if the user is not a participant. */
   role?: ParticipantRole;
-  /** The first SeqId that the timeline has for the user, and its last one. */
+  /** first_seq_id is the first SeqId that the timeline holds for the user, after trims and the user's join. */
   first_seq_id?: string;
+  /** last_seq_id is the timeline's last SeqId, or 0 if it has never had an entry. */
   last_seq_id?: string;
-  /** These three are as in the user's Cursor. */
+  /**
+   * read_seq_id is the user's read mark: the user has read the conversation up to this SeqId. It is 0 if the user has
+   * read nothing.
+   */
   read_seq_id?: string;
+  /** floor_seq_id is the user's floor: entries before this SeqId are hidden from the user. It is 0 if there is no floor. */
   floor_seq_id?: string;
+  /**
+   * unread counts the messages that the user has not read, without the user's own messages and redacted or silent ones;
+   * see docs/concepts/unread-counts.md.
+   */
   unread?: string;
+  /** muted is true if the user has muted the conversation. Its messages then do not count in UnreadTotals.badge. */
   muted?: boolean;
-  /** When the cluster will end the mute; absent if it has no end. */
+  /**
+   * muted_until is the time at which the cluster will end the mute. It is absent if the dialog is not muted, or the
+   * mute has no end.
+   */
   muted_until?: string;
+  /** pinned is true if the user has pinned the conversation to the top of the list. */
   pinned?: boolean;
-  /** A reminder that changes no count of messages. It ends when the read mark or the floor rises. */
+  /**
+   * marked_unread is true if the user has flagged the conversation as unread. The flag changes no count of messages,
+   * and is cleared when the read mark or the floor rises.
+   */
   marked_unread?: boolean;
-  /** The user has hidden the conversation, and no message has come since. */
+  /** hidden is true if the user has hidden the conversation, and no message has arrived since. */
   hidden?: boolean;
-  /** The highest DialogUpdate.hide_before_seq_id so far, or 0. */
+  /**
+   * hidden_before_seq_id is the highest DialogUpdate.hide_before_seq_id so far, or 0 if the user has never hidden the
+   * conversation.
+   */
   hidden_before_seq_id?: string;
-  /** The app's own. Other participants do not see them. */
+  /**
+   * attributes holds the app's own key-value pairs for this dialog, such as a folder. Other participants do not see
+   * them. It is empty if none are set.
+   */
   attributes?: Record<string, string>;
-  /** Rises when the user's role, marks or settings change. A message does not change it. */
+  /** version rises when the user's role, marks or settings change. A new message does not change it. */
   version?: string;
-  /** The server time of the newest message that is not silent. Lists are ordered by it. */
+  /**
+   * active_at is the server time of the newest message that is not silent, by which ListDialogs sorts. Replies in
+   * collapsed threads do not count. If the user could never see such a message, it is the time at which the
+   * conversation began for the user.
+   */
   active_at?: string;
-  /** Only with with_previews. */
+  /** preview holds the newest message and the timeline's attributes. It is set only if the request has with_previews. */
   preview?: Preview;
-  /** How many of the unread messages have the tag @USER or @all, and the oldest of them, or 0. */
+  /** unread_mentions counts the unread messages that mention the user with the tag @USER or @all. */
   unread_mentions?: string;
+  /** next_mention_seq_id is the SeqId of the oldest unread message that mentions the user, or 0 if there is none. */
   next_mention_seq_id?: string;
   /**
-   * The timeline's digest at last_seq_id, by which the next message can be checked. Only with with_previews, and only
-   * if the preview's newest message is not the last entry.
+   * digest is the timeline's digest at last_seq_id, with which a client can verify the next entry. It is set only if
+   * the request has with_previews, and the preview's newest message is not the last entry.
    */
   digest?: string;
-  /** Absent unless muted is set. */
+  /**
+   * notification_level says which messages still notify the user of a muted dialog. It is unspecified if the dialog is
+   * not muted.
+   */
   notification_level?: NotificationLevel;
-  /** The conversation's timer, which is 0 if messages last. Only with with_previews. */
+  /**
+   * timer_seconds is the conversation's timer: new messages disappear after this many seconds, or stay if it is 0. It
+   * is set only if the request has with_previews.
+   */
   timer_seconds?: number;
-  /** Present if the conversation has collapsed threads. */
+  /**
+   * threads counts the unread replies in the threads that the user follows. It is absent unless the conversation has
+   * collapsed threads.
+   */
   threads?: DialogThreads;
-  /** As in Conversation. */
+  /** direct is true if the conversation is a one-to-one chat, as in Conversation.direct. */
   direct?: boolean;
   /**
-   * When the user's participation began. By this field and the next two, a device tells whether a change that it has yet
-   * to send or to repeat is outdated. They come only with with_previews.
+   * joined_at is the time at which the user's current participation began. A device uses it to detect that a queued
+   * change is from an earlier participation. It is set only if the request has with_previews, and the user is a
+   * participant.
    */
   joined_at?: string;
-  /** Counts the updates that have changed the user's settings or followed threads. Messages and marks do not change it. */
+  /**
+   * settings_version counts the updates that have changed the user's settings or followed threads. Messages and marks
+   * do not change it. A device uses it to detect that a queued change is outdated. It is set only if the request has
+   * with_previews.
+   */
   settings_version?: string;
-  /** Counts how often the user's read mark was moved back. */
+  /**
+   * rewinds counts how often the user's read mark was moved back. A device uses it to detect that a queued read mark is
+   * outdated. It is set only if the request has with_previews.
+   */
   rewinds?: string;
-  /** The conversation has participants and no fan-out. This field and the next two come only with with_previews. */
+  /**
+   * channel is true if the conversation has participants and no fan-out, so its messages do not reach the user's inbox
+   * by default. It is set only if the request has with_previews.
+   */
   channel?: boolean;
-  /** These two are as in Conversation. */
+  /**
+   * quiet_reactions is true if a reaction goes only to the inboxes of its sender and of the author of the message that
+   * it reacts to. It is set only if the request has with_previews.
+   */
   quiet_reactions?: boolean;
+  /**
+   * reaction_limits restricts new reactions in the conversation. It is set only if the request has with_previews, and
+   * the conversation has such limits.
+   */
   reaction_limits?: ReactionLimits;
 }
 
-/** UnreadTotals are sums over the dialogs of a user that the caller may see. */
+/** UnreadTotals holds sums over those dialogs of a user that the caller may see. */
 export interface UnreadTotals {
-  /** All unread messages. */
+  /** unread counts the unread messages in all dialogs. */
   unread?: string;
-  /** Those in dialogs that are not muted. */
+  /** badge counts the unread messages in the dialogs that are not muted. It is the number for an app's icon. */
   badge?: string;
-  /** The dialogs that have unread messages, or are marked as unread. */
+  /** unread_dialogs counts the dialogs that have unread messages or are marked as unread. */
   unread_dialogs?: string;
-  /** Those of them that are not muted. */
+  /** badge_dialogs counts the dialogs that are not muted, and that have unread messages or are marked as unread. */
   badge_dialogs?: string;
-  /** The unread messages that mention the user. */
+  /** mentions counts the unread messages that mention the user, in all dialogs. */
   mentions?: string;
-  /** Those of them in muted dialogs, which badge leaves out. */
+  /** muted_mentions counts the unread messages that mention the user in muted dialogs, which badge leaves out. */
   muted_mentions?: string;
 }
 
-/** TagCount counts the messages with one tag that the caller can see. If there are none, all numbers are 0. */
+/** TagCount counts the messages with one tag that the caller can see. If there are none, all its numbers are 0. */
 export interface TagCount {
-  /** Empty in a MessageSummary. */
+  /** tag is the counted tag. It is empty in a MessageSummary. */
   tag?: string;
+  /** count is the number of messages with the tag. */
   count?: string;
-  /** The newest of them. */
+  /** last_seq_id is the SeqId of the newest message with the tag, or 0 if there is none. */
   last_seq_id?: string;
-  /** The user's read mark for the tag. That of the dialog does not move it. */
+  /**
+   * read_seq_id is the user's read mark for this tag, which DialogUpdate.read_tags raises. The dialog's own read mark
+   * does not move it. It is 0 if there is no mark, or the call has no user.
+   */
   read_seq_id?: string;
-  /** Those after the mark that are neither silent nor the user's own, and the oldest of these. 0 without a user. */
+  /**
+   * unread counts the messages with the tag after read_seq_id that are neither silent nor the user's own. It is 0 if
+   * the call has no user.
+   */
   unread?: string;
+  /** first_unread_seq_id is the SeqId of the oldest message that unread counts, or 0 if there is none. */
   first_unread_seq_id?: string;
 }
 
-/** Thread is a collapsed thread that a user follows, and that has unread replies. */
+/**
+ * Thread is a user's state in one collapsed thread. Unless ListThreadsRequest.all is set, it is a thread that the user
+ * follows and that has unread replies.
+ */
 export interface Thread {
+  /** timeline is the id of the conversation. It is empty in DialogThreads.latest. */
   timeline?: string;
+  /** root_seq_id is the SeqId of the message that the thread replies to. */
   root_seq_id?: string;
+  /** unread counts the replies that the user has not read. It is 0 in a listing with all. */
   unread?: string;
+  /** unread_mentions counts the unread replies that mention the user. It is 0 in a listing with all. */
   unread_mentions?: string;
-  /** The oldest and the newest unread reply, and the server time of the latter. */
+  /** first_unread_seq_id is the SeqId of the oldest unread reply. It is 0 in a listing with all. */
   first_unread_seq_id?: string;
+  /** last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with all. */
   last_seq_id?: string;
+  /** active_at is the server time of the newest unread reply. It has no meaning in a listing with all. */
   active_at?: string;
-  /** Only with with_previews. It is absent if the user cannot see it, or if it is archived. The replies can still be read. */
+  /**
+   * root is the message that the thread replies to. It is set only if the request has with_previews. It is absent if
+   * the user cannot see the message, or if the message is archived or withheld, but the replies can still be read.
+   */
   root?: Message;
-  /** Only with all: the user's mark in the thread, and whether it follows the thread or has left it. */
+  /**
+   * read_seq_id is the user's read mark in the thread: replies up to this SeqId do not count as unread. It is set only
+   * in a listing with all.
+   */
   read_seq_id?: string;
+  /** following is true if the user follows the thread. It is set only in a listing with all. */
   following?: boolean;
+  /** left is true if the user has chosen to stop following the thread. It is set only in a listing with all. */
   left?: boolean;
-  /** The oldest of the unread mentions, or 0. */
+  /** next_mention_seq_id is the SeqId of the oldest unread reply that mentions the user, or 0 if there is none. */
   next_mention_seq_id?: string;
 }
 
-/** SearchHit is a message, or a timeline. */
+/** SearchHit describes a message or a timeline that Search has found. */
 export interface SearchHit {
+  /** timeline is the id of the message's timeline, or of the timeline that was found. */
   timeline?: string;
-  /** 0 for a timeline. */
+  /** seq_id is the SeqId of the message. It is 0 if the hit is a timeline. */
   seq_id?: string;
+  /** message_id is the id that the sender gave the message. It is empty if the hit is a timeline. */
   message_id?: string;
+  /** sender is the sender of the message. It is empty if the message has none, or if the hit is a timeline. */
   sender?: string;
+  /** type is the type of the message. It is empty if the message has none, or if the hit is a timeline. */
   type?: string;
-  /** For a timeline, when it was created. */
+  /** server_time is when the message was appended, or when the timeline was created. */
   server_time?: string;
+  /** attributes holds the attributes of the message or the timeline. It is empty if there are none. */
   attributes?: Record<string, string>;
-  /** The text around the first match, in parts. It is plain text, never HTML. */
+  /**
+   * snippet holds about 240 bytes of the text around the first match, split into parts that match the query and parts
+   * that do not. The text is plain, never HTML, and "…" marks a cut. The list is empty if the hit has no text, for
+   * example because its payload is not UTF-8.
+   */
   snippet?: SnippetPart[];
-  /** It depends on the query and this hit alone. */
+  /**
+   * score measures how well the hit matches the query, and a higher score is better. It depends only on the query and
+   * this hit, not on the rest of the index.
+   */
   score?: number;
-  /** These two are as in Message. An app that keeps a hit must remove it at expires_at. */
+  /**
+   * expires_at is when the message expires. An app that keeps the hit must remove it at that time. The field is absent
+   * if the message has no expiry, or if the hit is a timeline.
+   */
   expires_at?: string;
+  /**
+   * thread_seq_id is the SeqId of the root of the thread in which the message is a reply. It is 0 if the message is not
+   * a reply, or if the hit is a timeline.
+   */
   thread_seq_id?: string;
 }
 
+/** ReadCount says how many users have read one message. */
 export interface ReadCount {
+  /** seq_id is the SeqId of the message. */
   seq_id?: string;
-  /** The users whose read mark has reached the message, without its sender. */
+  /** users is the number of users whose read mark has reached the message, not counting its sender. */
   users?: string;
 }
 
+/** UserMarks says how far one user has received and read a conversation. */
 export interface UserMarks {
+  /** user is the name of the user. */
   user?: string;
+  /** delivered_seq_id is the highest delivered mark among the user and the user's devices, or 0 if there is none. */
   delivered_seq_id?: string;
+  /** read_seq_id is the user's read mark, or 0 if the user has read nothing. */
   read_seq_id?: string;
-  /** As in Cursor. */
+  /**
+   * from_seq_id is the first SeqId for which the marks count as receipts. Earlier messages were hidden from the user,
+   * or were marked as read when the user joined. It is 0 if the marks cover all messages.
+   */
   from_seq_id?: string;
 }
 
 /**
- * SyncPriority says what is served first. Bytes that a higher priority needs are not
- * shared with a lower one: while the higher one has more than fits, the lower one waits.
+ * SyncPriority orders the timelines of a Sync. While a higher priority has more data than fits into the response, lower
+ * priorities get nothing.
  */
 export type SyncPriority =
   | "SYNC_PRIORITY_UNSPECIFIED"
@@ -1743,56 +2890,85 @@ export type SyncPriority =
   | "SYNC_PRIORITY_HIGH"
   | "SYNC_PRIORITY_LOW";
 
-/** SeqInterval is the SeqIds from first to last, both included. */
+/** SeqInterval is a range of SeqIds. */
 export interface SeqInterval {
+  /**
+   * first is the lowest SeqId of the range, inclusive. It must be at least 1, and above the end of the previous
+   * interval.
+   */
   first?: string;
+  /** last is the highest SeqId of the range, inclusive. It must not be less than first. */
   last?: string;
 }
 
-/** CatchUp asks for entries without reactions and superseded revisions. The reactions of the reader's own user stay. */
+/**
+ * CatchUp asks a Sync to leave out other users' reactions, and the edits that a later revision has replaced. It can
+ * also skip old messages.
+ */
 export interface CatchUp {
-  /** The last SeqId of the interval. 0 is the end of the timeline. */
+  /**
+   * last_seq_id ends the interval to catch up on at this SeqId, inclusive. With 0, the interval reaches the end of the
+   * timeline.
+   */
   last_seq_id?: string;
   /**
-   * If the interval has more messages than this, the answer skips them: it has only revision entries and
-   * participation events. Those entries and reactions do not count as messages. 0 always skips.
+   * skip_above skips all messages of the interval if there are more than this many. The response then has only revision
+   * entries and participation events, which tell an inbox of joins and removals. Those entries and reactions do not
+   * count as messages. With 0, the response always skips. Without this field, it never skips.
    */
   skip_above?: string;
-  /** The server time of the newest message that the reader has. An answer that skips leaves out the revisions of later ones. */
+  /**
+   * newest_stored is the server time of the newest message that the client has. A response that skips messages leaves
+   * out the revisions of later messages. Without it, those revisions are included.
+   */
   newest_stored?: string;
 }
 
+/** Linearizable selects a linearizable read. */
 export interface ConsistencyLinearizable {
 }
 
+/** Session selects a read that waits until the node has reached a position. */
 export interface ConsistencySession {
+  /**
+   * position is the opaque position from an earlier response. The read fails with NOT_CAUGHT_UP if the node does not
+   * reach the position within 5 seconds, and with HISTORY_CHANGED if the position is from another history, as after a
+   * restore. If it is empty, the read does not wait.
+   */
   position?: string;
 }
 
+/** Local selects a read of the node's own data. */
 export interface ConsistencyLocal {
   /**
-   * If given, the read fails with STALE when its staleness would exceed
-   * that many milliseconds. A leader then asks a majority first.
+   * max_staleness_millis fails the read with STALE if the node's data may be more than this many milliseconds old. A
+   * leader first tries to confirm with a quorum that it is up to date. Without it, data of any age is accepted.
    */
   max_staleness_millis?: string;
 }
 
+/** ParticipantRole says what a participant may do in a conversation; see docs/reference/participants.md. */
 export type ParticipantRole =
   | "PARTICIPANT_ROLE_UNSPECIFIED"
   | "PARTICIPANT_ROLE_READER"
   | "PARTICIPANT_ROLE_WRITER"
   | "PARTICIPANT_ROLE_MODERATOR";
 
-/**
- * TagMark says that a user has read the messages with a tag up to a SeqId. A mark that passes no further
- * message with the tag changes nothing.
- */
+/** TagMark says that a user has read the messages with one tag up to a SeqId. */
 export interface TagMark {
+  /** tag is the tag whose read mark to raise, such as thread/SEQ for a thread. It is required. */
   tag?: string;
+  /**
+   * read_seq_id raises the tag's read mark to this SeqId, and is required. A mark that passes no further message with
+   * the tag changes nothing.
+   */
   read_seq_id?: string;
 }
 
-/** NotificationLevel says which messages of a dialog notify its user. */
+/**
+ * NotificationLevel says which messages of a conversation notify a user. Every level but NOTIFICATION_LEVEL_EVERYTHING
+ * mutes the conversation.
+ */
 export type NotificationLevel =
   | "NOTIFICATION_LEVEL_UNSPECIFIED"
   | "NOTIFICATION_LEVEL_EVERYTHING"
@@ -1800,156 +2976,206 @@ export type NotificationLevel =
   | "NOTIFICATION_LEVEL_NAMED_MENTIONS"
   | "NOTIFICATION_LEVEL_NOTHING";
 
-/** Preview is what a list of conversations shows of one. */
+/** Preview holds what a list of conversations shows for one conversation. */
 export interface Preview {
-  /** The newest message that is not silent and not before the reader's floor; absent if there is none. */
+  /**
+   * newest is the newest message that the reader may see and that is neither silent nor expired. With collapsed
+   * threads, replies do not count. It is absent if there is no such message, and can be absent if the newest messages
+   * have expired.
+   */
   newest?: Message;
-  /** Those of the timeline. */
+  /** attributes holds the timeline's attributes, which UpdateTimeline sets. It is empty if the timeline has none. */
   attributes?: Record<string, string>;
-  /** That of the reader's user, if it is a participant. */
+  /** role is the role of the reader's user in the conversation. It is unspecified if the user is not a participant. */
   role?: ParticipantRole;
 }
 
-/** Error is the status of one item of a call that has many. */
+/** Error is the failure of one item in a call or stream that has many items. See docs/errors.md for the reasons. */
 export interface Error {
-  /** A google.rpc.Code. */
+  /** code is the gRPC status code, as a google.rpc.Code number. */
   code?: number;
-  /** The reason of the ErrorInfo, such as MESSAGE_ID_CONFLICT. */
+  /** reason is the stable name of the error, such as MESSAGE_ID_CONFLICT, as in google.rpc.ErrorInfo. */
   reason?: string;
+  /** message describes the error for a person. Programs should test reason instead. */
   message?: string;
-  /** The metadata of the ErrorInfo, such as the field. */
+  /**
+   * metadata holds the details of the error, such as the name of an invalid field, as in google.rpc.ErrorInfo. It is
+   * empty if the reason has no details.
+   */
   metadata?: Record<string, string>;
 }
 
-/** Diverged says how far a timeline is what a client has read. */
+/** Diverged says where a client's copy of a timeline stops matching the cluster's. */
 export interface Diverged {
-  /** The last SeqId up to which a digest has shown that both are equal; 0 if none has. */
+  /** equal_to_seq_id is the last SeqId up to which a digest proves both copies equal. It is 0 if no digest matched. */
   equal_to_seq_id?: string;
-  /** The first SeqId that is known to differ, or that the timeline does not reach. */
+  /** differs_at_seq_id is the first SeqId that is known to differ, or that the cluster's timeline does not reach. */
   differs_at_seq_id?: string;
 }
 
-/** CaughtUp says how far the answer to a CatchUp reaches. */
+/** CaughtUp says how far a Sync with catch_up has advanced in one timeline. */
 export interface CaughtUp {
-  /** The last entry that was sent or left out, and its digest. Go on from there, even if no message has come. */
+  /**
+   * seq_id is the SeqId of the last entry that was returned or left out. Give it as after_seq_id in the next Sync, even
+   * if no message was returned.
+   */
   seq_id?: string;
+  /** digest is the timeline's digest at seq_id. */
   digest?: string;
-  /** For each of the messages, the digest of the entry before it. It is empty if that entry is in the answer too. */
+  /**
+   * previous_digests holds, for each entry in SyncTimeline.messages, the timeline's digest just before that entry. An
+   * item is empty if the preceding entry is in the response too.
+   */
   previous_digests?: string[];
-  /** The answer skips messages. Go on with a skip_above of 0. */
+  /** skipped is true if the response skips messages. Continue the interval with skip_above set to 0. */
   skipped?: boolean;
 }
 
-/** Source is the message that an entry of an inbox refers to. */
+/** Source identifies the message that an inbox entry refers to. */
 export interface Source {
+  /** timeline is the id of the timeline that holds the message. */
   timeline?: string;
+  /** seq_id is the SeqId of the message in its own timeline. */
   seq_id?: string;
+  /** digest is the message's digest in its own timeline. */
   digest?: string;
   /**
-   * The message was trimmed or deleted, or edited after this inbox had left its recipients: of the
-   * entry only the message_id is left.
+   * gone is true if the message was trimmed or deleted, or was edited after this inbox had left the recipient set. Of
+   * the message's fields, the inbox entry then has only message_id.
    */
   gone?: boolean;
 }
 
 /**
- * Revision says how a message differs from what was appended. SeqId, message_id, sender,
- * times and digest stay.
+ * Revision describes the newest edit or the redaction of a message. A revision never changes the message's SeqId,
+ * message_id, sender, times or digest.
  */
 export interface Revision {
-  /** Counts the revisions of the message, from 1. It is 0 when the subscriber of a channel gets another user's reaction. */
+  /**
+   * revision is the number of times that the message has been revised, starting at 1. It is 0 when a read-only
+   * participant of a channel gets another user's reaction, whose sender and content are hidden.
+   */
   revision?: string;
+  /** time is the server time of the newest revision. */
   time?: string;
   /**
-   * Its entry in the message's timeline. 0 if the message was imported, and that entry was
-   * not yet: the content is that of the time of the export.
+   * seq_id is the SeqId of the newest revision entry in the message's timeline. It is 0 if the message was imported and
+   * that entry has not been imported yet. The content is then as it was at the export.
    */
   seq_id?: string;
-  /** type, payload and attributes were taken away for good. */
+  /** redacted is true if the message's type, payload and attributes were removed for good. */
   redacted?: boolean;
   /**
-   * The content hash of what was appended, with which the digest chain goes on; see
-   * docs/reference/format.md.
+   * original_content_hash is the 32-byte hash of the content as it was first appended, which a client needs to verify
+   * the digest; see docs/reference/format.md.
    */
   original_content_hash?: string;
-  /** With redacted: the message's timer has run out. Apps draw nothing for it. */
+  /** expired is true if the message was redacted because its timer ran out. Apps show nothing for such a message. */
   expired?: boolean;
 }
 
-/** Revises is what a revision entry says. */
+/** Revises describes the edit or redaction that a revision entry announces. */
 export interface Revises {
   /**
-   * The revised message, in the timeline of the entry; of an entry of an inbox, in that of
-   * its source.
+   * seq_id is the SeqId of the revised message in the same timeline, or for an inbox entry in the source timeline. It
+   * is 0 if the entry is compacted.
    */
   seq_id?: string;
-  /** The revision that the entry is about. */
+  /** revision is the number of the revision that this entry announces, starting at 1. It is 0 if the entry is compacted. */
   revision?: string;
+  /** redacted is true if the revision is a redaction, and false if it is an edit. */
   redacted?: boolean;
-  /** The content hash of the message with this revision; 32 zeros of a redaction. */
+  /**
+   * content_hash is the 32-byte hash of the message's content after this revision. It is all zeros for a redaction, and
+   * if the entry is compacted.
+   */
   content_hash?: string;
-  /** The message has a newer revision, whose entry comes later: this one has no content. */
+  /** superseded is true if the message has a newer revision, whose entry comes later. A superseded entry has no content. */
   superseded?: boolean;
-  /** The message was trimmed, or is from before the caller's join: the entry has no content. */
+  /**
+   * gone is true if the revised message was trimmed, or is from before the caller joined. The entry then has no
+   * content.
+   */
   gone?: boolean;
   /**
-   * The entry is superseded and was compacted, as a policy may ask for: nothing else is known
-   * of it or here but seq_id, server_time and digest of the entry. The chain of digests goes on
-   * from that one, which cannot be computed any more.
+   * compacted is true if a retention policy has reduced this superseded entry to its SeqId, server time and digest. The
+   * digest can no longer be recomputed, so a client accepts it and verifies later entries from there.
    */
   compacted?: boolean;
   /**
-   * The archived content of the entry was lost, and an operator has given it up. Whatever the
-   * entry was, it reads as a compacted one. Its server_time and its digest may be stand-ins.
+   * lost is true if the entry's archived content was lost and an operator has given it up. The entry reads as a
+   * compacted one, whatever it was before. Its server time and digest may be placeholders.
    */
   lost?: boolean;
-  /** With redacted: as in Revision. */
+  /**
+   * expired is true if the revision is a redaction that the message's timer caused. Apps show nothing for such a
+   * message.
+   */
   expired?: boolean;
 }
 
 /**
- * Withheld stands for expired content that the cluster still stores. The content returns if the clock was wrong or the
- * lifetime grows, so do not keep the message as it is.
+ * Withheld stands for expired content that the cluster still stores but does not return. The content comes back if the
+ * clock was wrong or the timeline's lifetime is extended, so do not cache the message in this state.
  */
 export interface Withheld {
   /**
-   * The content hash of what was appended, which the digest chain needs; see docs/reference/format.md. For an entry of
-   * an inbox it is the source's, and for a revision entry it equals revises.content_hash.
+   * content_hash is the 32-byte hash of the content as it was appended, which a client needs to verify the digest; see
+   * docs/reference/format.md. An inbox entry has the hash of its source message. In a revision entry, it equals
+   * revises.content_hash.
    */
   content_hash?: string;
 }
 
-/** Gap stands for reactions that were not delivered, so that a reader can go on without them. */
+/**
+ * Gap stands for entries that a reader did not receive and does not need: reactions and, in a sync with catch_up,
+ * superseded edits. With it, the reader can continue to verify digests without fetching those entries.
+ */
 export interface Gap {
-  /** The last entry before the reactions. */
+  /** after_seq_id is the SeqId of the last entry before the skipped entries. */
   after_seq_id?: string;
-  /** The digest of the last of them. */
+  /** digest is the timeline's digest at the last skipped entry. */
   digest?: string;
 }
 
 /** ReactionCount counts the users who have given one reaction to a message. */
 export interface ReactionCount {
+  /** key names the reaction, for example by an emoji. */
   key?: string;
+  /** count is the number of users who currently have this reaction on the message. */
   count?: string;
-  /** The user is one of them. */
+  /** own is true if the reader's user, or the caller if there is no reader, is one of those users. */
   own?: boolean;
 }
 
-/** DialogThreads is the share of collapsed threads in a dialog. Each change of the counts is a change of the dialog. */
+/**
+ * DialogThreads counts the unread replies in the collapsed threads that a user follows in one conversation. Each change
+ * of these counts is a change of the dialog.
+ */
 export interface DialogThreads {
-  /** How many of Dialog.unread and Dialog.unread_mentions are replies. */
+  /** unread is the part of Dialog.unread that consists of replies. */
   unread?: string;
+  /** unread_mentions is the part of Dialog.unread_mentions that consists of replies. */
   unread_mentions?: string;
-  /** All replies up to here are read. A read_seq_id raises it, and a main_read_seq_id does not. */
+  /**
+   * read_seq_id is the SeqId up to which the replies of all threads are read, or 0. The read_seq_id of an Ack or a
+   * DialogUpdate raises it, and main_read_seq_id does not.
+   */
   read_seq_id?: string;
-  /** The number of threads with unread replies, and the latest 8 of them, without timeline and messages. */
+  /** count is the number of followed threads that have unread replies. */
   count?: string;
+  /**
+   * latest holds up to 8 threads with unread replies, those with the latest replies. Their fields timeline and root are
+   * unset.
+   */
   latest?: Thread[];
 }
 
+/** SnippetPart is one piece of the text of a hit. The parts of a snippet, joined in order, form the excerpt. */
 export interface SnippetPart {
+  /** text is the piece of plain text. */
   text?: string;
-  /** The part is a word of the query. */
+  /** match is true if the piece matches a word or phrase of the query, so that an app can highlight it. */
   match?: boolean;
 }
 

@@ -26,9 +26,9 @@ if _version_not_supported:
 
 
 class AccessServiceStub:
-    """AccessService says who may do what; see docs/reference/access.md.
+    """AccessService manages who may do what; see docs/reference/access.md.
 
-    A caller proves who it is by the certificate of its connection, or by the metadata
+    A caller proves its name, the principal, by the certificate of its connection. It can instead send the metadata
     "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
     """
 
@@ -66,44 +66,46 @@ class AccessServiceStub:
 
 
 class AccessServiceServicer:
-    """AccessService says who may do what; see docs/reference/access.md.
+    """AccessService manages who may do what; see docs/reference/access.md.
 
-    A caller proves who it is by the certificate of its connection, or by the metadata
+    A caller proves its name, the principal, by the certificate of its connection. It can instead send the metadata
     "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
     """
 
     def ChangeAccess(self, request, context):
-        """ChangeAccess makes one change. It needs the verb admin. It returns when the
-        change is in force on the members that the leader reaches. For revoke_principal of an end user, the verb
-        sign-out on that user is enough.
+        """ChangeAccess makes one change to the grants, roles, API keys or revocations. It returns when the change is in force
+        on all members that the leader reaches, or after waiting about a second for them. It needs the verb admin. For
+        revoke_principal of an end user, the verb sign-out on that user is enough.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListAccess(self, request, context):
-        """ListAccess lists grants, role assignments, keys or revocations. It needs the verb admin.
+        """ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def WhoAmI(self, request, context):
-        """WhoAmI says who the node takes the caller for.
+        """WhoAmI returns the identity under which the node has authenticated the caller. It needs no grant.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Can(self, request, context):
-        """Can returns the verbs that a principal has on a timeline, or on the cluster.
+        """Can returns the verbs that a principal has on a timeline, or on the whole cluster. It is linearizable. A caller
+        needs no grant to ask about itself.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Record(self, request, context):
-        """Record is how a member has the leader append to the audit trail. Nobody else may call it.
+        """Record has the leader append an administrative act of another member to the audit trail. Only members of the
+        cluster may call it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -146,9 +148,9 @@ def add_AccessServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class AccessService:
-    """AccessService says who may do what; see docs/reference/access.md.
+    """AccessService manages who may do what; see docs/reference/access.md.
 
-    A caller proves who it is by the certificate of its connection, or by the metadata
+    A caller proves its name, the principal, by the certificate of its connection. It can instead send the metadata
     "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
     """
 

@@ -26,8 +26,9 @@ if _version_not_supported:
 
 
 class ArchiveServiceStub:
-    """ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-    there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
+    """ArchiveService lets operators manage the archive, which is an object store that holds old messages in place of the
+    nodes. Policy.archive_after moves messages there in runs. A run is a range of consecutive entries of one timeline,
+    stored as one object. Any node accepts these calls. See docs/operate/archive.md.
     """
 
     def __init__(self, channel):
@@ -74,62 +75,66 @@ class ArchiveServiceStub:
 
 
 class ArchiveServiceServicer:
-    """ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-    there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
+    """ArchiveService lets operators manage the archive, which is an object store that holds old messages in place of the
+    nodes. Policy.archive_after moves messages there in runs. A run is a range of consecutive entries of one timeline,
+    stored as one object. Any node accepts these calls. See docs/operate/archive.md.
     """
 
     def GetArchiveStatus(self, request, context):
-        """Says what is archived, and how the archive works for the node that is asked. It makes no request to the object
-        store, and needs no leader.
+        """GetArchiveStatus returns what is archived, and how well the archive works for the answering node. It sends no
+        request to the object store, and needs neither a leader nor a grant.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def VerifyArchive(self, request, context):
-        """Reads the objects of the next runs, past the cache, and recomputes their digest chains. It needs the verb audit.
-        ARCHIVE_UNAVAILABLE says that it could not tell.
+        """VerifyArchive checks one page of runs. It reads their objects from the object store, bypassing the cache, and
+        recomputes their digest chains. It fails with ARCHIVE_UNAVAILABLE if it cannot tell whether an object is intact. It
+        needs the verb audit.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ThawArchive(self, request, context):
-        """Brings the next runs back into the nodes' stores. Their objects become garbage. It refuses a timeline that a
-        policy would archive again, and needs the verb admin.
+        """ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
+        deletes after the grace period. The call refuses a timeline that a policy would archive again. It needs the verb
+        admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CollectArchive(self, request, context):
-        """Compares all objects of the cluster with its runs, makes those garbage that no run has, and deletes the garbage that
-        is older than a grace. The answer comes when that is done, or after a second: repeat the call until it is done. It
-        needs the verb admin.
+        """CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
+        garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
+        or after a second. Repeat it with the same collection_id until the response has done. It needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ClaimArchive(self, request, context):
-        """Allows a restored, recovered or copied cluster to write to its archive, under a name of its own. Until then it only
-        reads. It needs the verb admin.
+        """ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
+        Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def AdoptArchive(self, request, context):
-        """Says that another owner is gone, so that this cluster deletes those of its objects that it does not need. It
-        includes ClaimArchive, and needs the verb admin.
+        """AdoptArchive declares that another cluster that wrote to the archive no longer exists. This cluster then deletes
+        those of the other's objects that it does not need. The call includes ClaimArchive, is idempotent, and needs the
+        verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GiveUpRun(self, request, context):
-        """Gives up a run whose object cannot be read: its entries read as lost from now on, and the object becomes garbage. It
-        refuses an intact object, and needs the verb admin.
+        """GiveUpRun abandons a run whose object is lost or damaged. The run's entries read as lost from then on, and the
+        object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -182,8 +187,9 @@ def add_ArchiveServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class ArchiveService:
-    """ArchiveService is what operators call about the object store that has old messages. Policy.archive_after moves them
-    there, in runs of consecutive entries. Any node takes these calls. See docs/operate/archive.md.
+    """ArchiveService lets operators manage the archive, which is an object store that holds old messages in place of the
+    nodes. Policy.archive_after moves messages there in runs. A run is a range of consecutive entries of one timeline,
+    stored as one object. Any node accepts these calls. See docs/operate/archive.md.
     """
 
     @staticmethod

@@ -26,7 +26,8 @@ if _version_not_supported:
 
 
 class SearchServiceStub:
-    """SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
+    """SearchService provides full-text search. A search server ("tidemark search serve") serves it, and nodes do not. See
+    docs/build/search.md.
     """
 
     def __init__(self, channel):
@@ -48,20 +49,22 @@ class SearchServiceStub:
 
 
 class SearchServiceServicer:
-    """SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
+    """SearchService provides full-text search. A search server ("tidemark search serve") serves it, and nodes do not. See
+    docs/build/search.md.
     """
 
     def Search(self, request, context):
-        """Search finds messages, or timelines by their attributes, among those that the caller may read.
-        Only a search server answers it.
+        """Search finds messages, or timelines by their attributes, among those that the caller may read. A search server
+        answers it, and a gateway with --search forwards it to its search servers.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def EraseIndex(self, request, context):
-        """EraseIndex returns when no file of this search server has text that was redacted, edited, trimmed or deleted
-        before the call. It needs the verb admin, and can take as long as a rewrite of the index.
+        """EraseIndex purges removed text from the index of the answering search server. It returns when no file of that
+        server has text that was redacted, edited, trimmed or deleted before the call. That can take as long as a rewrite
+        of the whole index. The call needs the verb admin, and gateways do not forward it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -89,7 +92,8 @@ def add_SearchServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class SearchService:
-    """SearchService is served by "tidemark search serve", not by nodes; see docs/build/search.md.
+    """SearchService provides full-text search. A search server ("tidemark search serve") serves it, and nodes do not. See
+    docs/build/search.md.
     """
 
     @staticmethod

@@ -6,28 +6,28 @@ from collections.abc import Iterable as _Iterable, Mapping as _Mapping
 from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 from tidemark.v1.timeline_pb2 import Message as Message
 from tidemark.v1.timeline_pb2 import AppendRequest as AppendRequest
-from tidemark.v1.timeline_pb2 import FanOut as FanOut
 from tidemark.v1.timeline_pb2 import AppendResponse as AppendResponse
 from tidemark.v1.timeline_pb2 import ReadRequest as ReadRequest
+from tidemark.v1.timeline_pb2 import ReadResponse as ReadResponse
+from tidemark.v1.timeline_pb2 import SyncRequest as SyncRequest
+from tidemark.v1.timeline_pb2 import SyncResponse as SyncResponse
+from tidemark.v1.timeline_pb2 import TailRequest as TailRequest
+from tidemark.v1.timeline_pb2 import TailResponse as TailResponse
+from tidemark.v1.timeline_pb2 import AckRequest as AckRequest
+from tidemark.v1.timeline_pb2 import AckResponse as AckResponse
+from tidemark.v1.timeline_pb2 import FanOut as FanOut
 from tidemark.v1.timeline_pb2 import Consistency as Consistency
 from tidemark.v1.timeline_pb2 import ReadAck as ReadAck
-from tidemark.v1.timeline_pb2 import ReadResponse as ReadResponse
-from tidemark.v1.timeline_pb2 import TailRequest as TailRequest
+from tidemark.v1.timeline_pb2 import SyncPosition as SyncPosition
+from tidemark.v1.timeline_pb2 import SyncTimeline as SyncTimeline
 from tidemark.v1.timeline_pb2 import TailSubscription as TailSubscription
-from tidemark.v1.timeline_pb2 import TailResponse as TailResponse
 from tidemark.v1.timeline_pb2 import TailEvent as TailEvent
 from tidemark.v1.timeline_pb2 import TailMessages as TailMessages
 from tidemark.v1.timeline_pb2 import TailNotice as TailNotice
 from tidemark.v1.timeline_pb2 import TailCaughtUp as TailCaughtUp
 from tidemark.v1.timeline_pb2 import TailTrimmed as TailTrimmed
 from tidemark.v1.timeline_pb2 import TailUnsubscribed as TailUnsubscribed
-from tidemark.v1.timeline_pb2 import SyncRequest as SyncRequest
-from tidemark.v1.timeline_pb2 import SyncPosition as SyncPosition
-from tidemark.v1.timeline_pb2 import SyncResponse as SyncResponse
-from tidemark.v1.timeline_pb2 import SyncTimeline as SyncTimeline
-from tidemark.v1.timeline_pb2 import AckRequest as AckRequest
 from tidemark.v1.timeline_pb2 import AckItem as AckItem
-from tidemark.v1.timeline_pb2 import AckResponse as AckResponse
 from tidemark.v1.timeline_pb2 import Cursor as Cursor
 from tidemark.v1.timeline_pb2 import Timeline as Timeline
 from tidemark.v1.timeline_pb2 import Gap as Gap
@@ -150,8 +150,8 @@ from tidemark.v1.timeline_pb2 import UpdateBlocksResponse as UpdateBlocksRespons
 from tidemark.v1.timeline_pb2 import ListBlocksRequest as ListBlocksRequest
 from tidemark.v1.timeline_pb2 import ListBlocksResponse as ListBlocksResponse
 from tidemark.v1.timeline_pb2 import Direction as Direction
-from tidemark.v1.timeline_pb2 import TailPriority as TailPriority
 from tidemark.v1.timeline_pb2 import SyncPriority as SyncPriority
+from tidemark.v1.timeline_pb2 import TailPriority as TailPriority
 from tidemark.v1.timeline_pb2 import CursorOrder as CursorOrder
 from tidemark.v1.timeline_pb2 import ParticipantRole as ParticipantRole
 from tidemark.v1.timeline_pb2 import UserErasureState as UserErasureState
@@ -164,14 +164,14 @@ DESCRIPTOR: _descriptor.FileDescriptor
 DIRECTION_UNSPECIFIED: _timeline_pb2.Direction
 DIRECTION_FORWARD: _timeline_pb2.Direction
 DIRECTION_BACKWARD: _timeline_pb2.Direction
-TAIL_PRIORITY_UNSPECIFIED: _timeline_pb2.TailPriority
-TAIL_PRIORITY_NORMAL: _timeline_pb2.TailPriority
-TAIL_PRIORITY_HIGH: _timeline_pb2.TailPriority
-TAIL_PRIORITY_LOW: _timeline_pb2.TailPriority
 SYNC_PRIORITY_UNSPECIFIED: _timeline_pb2.SyncPriority
 SYNC_PRIORITY_NORMAL: _timeline_pb2.SyncPriority
 SYNC_PRIORITY_HIGH: _timeline_pb2.SyncPriority
 SYNC_PRIORITY_LOW: _timeline_pb2.SyncPriority
+TAIL_PRIORITY_UNSPECIFIED: _timeline_pb2.TailPriority
+TAIL_PRIORITY_NORMAL: _timeline_pb2.TailPriority
+TAIL_PRIORITY_HIGH: _timeline_pb2.TailPriority
+TAIL_PRIORITY_LOW: _timeline_pb2.TailPriority
 CURSOR_ORDER_UNSPECIFIED: _timeline_pb2.CursorOrder
 CURSOR_ORDER_ACTIVITY: _timeline_pb2.CursorOrder
 PARTICIPANT_ROLE_UNSPECIFIED: _timeline_pb2.ParticipantRole

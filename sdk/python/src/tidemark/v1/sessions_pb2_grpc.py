@@ -26,8 +26,9 @@ if _version_not_supported:
 
 
 class SessionServiceStub:
-    """SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-    other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
+    """SessionService reaches the devices that are connected to gateways now. A session is one connection of a device to a
+    gateway. The leader relays between the gateways, and keeps all of this state only in memory. Any node accepts these
+    calls, and forwards them to the leader. See docs/reference/gateway.md.
     """
 
     def __init__(self, channel):
@@ -64,40 +65,48 @@ class SessionServiceStub:
 
 
 class SessionServiceServicer:
-    """SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-    other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
+    """SessionService reaches the devices that are connected to gateways now. A session is one connection of a device to a
+    gateway. The leader relays between the gateways, and keeps all of this state only in memory. Any node accepts these
+    calls, and forwards them to the leader. See docs/reference/gateway.md.
     """
 
     def Signal(self, request, context):
-        """Sends something to those who follow a timeline at a gateway now. It is never stored, and may be lost.
+        """Signal sends a transient note, such as "Ann is typing", to the devices that currently follow a timeline at a
+        gateway. A signal is never stored, and may be lost. The caller needs the grants that an append to each of the
+        timelines would need.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetPresence(self, request, context):
-        """Says with how many devices users are online.
+        """GetPresence returns the number of connected devices of each given user. It leaves out a user unless the caller may
+        read the timeline presence/USER.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListSessions(self, request, context):
-        """Asks all gateways for sessions. It is meant for operators, and needs the verb audit.
+        """ListSessions asks all gateways for their sessions, and returns one page of them. It is meant for operators, and
+        needs the verb audit.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CloseSession(self, request, context):
-        """Has a gateway close the session of a device, which may then connect again. It needs the verb admin.
+        """CloseSession has a gateway close the session of one device. The device may then reconnect. The call needs the verb
+        admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Attach(self, request_iterator, context):
-        """The stream of a gateway. It ends when the leader changes. The gateway then says everything again on a new one.
+        """Attach opens the stream between a gateway and the leader, and only gateways need it. The stream ends when the
+        leader changes. The gateway then opens a new one, and reports all its sessions and watches again. The call needs
+        the verbs append and append-as on all of presence/.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -140,8 +149,9 @@ def add_SessionServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class SessionService:
-    """SessionService is about the devices that are connected to gateways now. The leader connects the gateways with each
-    other, and keeps all of this in its memory only. Any node takes these calls. See docs/reference/gateway.md.
+    """SessionService reaches the devices that are connected to gateways now. A session is one connection of a device to a
+    gateway. The leader relays between the gateways, and keeps all of this state only in memory. Any node accepts these
+    calls, and forwards them to the leader. See docs/reference/gateway.md.
     """
 
     @staticmethod

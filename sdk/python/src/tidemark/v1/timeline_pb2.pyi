@@ -17,19 +17,19 @@ class Direction(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     DIRECTION_FORWARD: _ClassVar[Direction]
     DIRECTION_BACKWARD: _ClassVar[Direction]
 
-class TailPriority(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
-    __slots__ = ()
-    TAIL_PRIORITY_UNSPECIFIED: _ClassVar[TailPriority]
-    TAIL_PRIORITY_NORMAL: _ClassVar[TailPriority]
-    TAIL_PRIORITY_HIGH: _ClassVar[TailPriority]
-    TAIL_PRIORITY_LOW: _ClassVar[TailPriority]
-
 class SyncPriority(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     SYNC_PRIORITY_UNSPECIFIED: _ClassVar[SyncPriority]
     SYNC_PRIORITY_NORMAL: _ClassVar[SyncPriority]
     SYNC_PRIORITY_HIGH: _ClassVar[SyncPriority]
     SYNC_PRIORITY_LOW: _ClassVar[SyncPriority]
+
+class TailPriority(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    TAIL_PRIORITY_UNSPECIFIED: _ClassVar[TailPriority]
+    TAIL_PRIORITY_NORMAL: _ClassVar[TailPriority]
+    TAIL_PRIORITY_HIGH: _ClassVar[TailPriority]
+    TAIL_PRIORITY_LOW: _ClassVar[TailPriority]
 
 class CursorOrder(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -88,14 +88,14 @@ class Attention(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
 DIRECTION_UNSPECIFIED: Direction
 DIRECTION_FORWARD: Direction
 DIRECTION_BACKWARD: Direction
-TAIL_PRIORITY_UNSPECIFIED: TailPriority
-TAIL_PRIORITY_NORMAL: TailPriority
-TAIL_PRIORITY_HIGH: TailPriority
-TAIL_PRIORITY_LOW: TailPriority
 SYNC_PRIORITY_UNSPECIFIED: SyncPriority
 SYNC_PRIORITY_NORMAL: SyncPriority
 SYNC_PRIORITY_HIGH: SyncPriority
 SYNC_PRIORITY_LOW: SyncPriority
+TAIL_PRIORITY_UNSPECIFIED: TailPriority
+TAIL_PRIORITY_NORMAL: TailPriority
+TAIL_PRIORITY_HIGH: TailPriority
+TAIL_PRIORITY_LOW: TailPriority
 CURSOR_ORDER_UNSPECIFIED: CursorOrder
 CURSOR_ORDER_ACTIVITY: CursorOrder
 PARTICIPANT_ROLE_UNSPECIFIED: ParticipantRole
@@ -215,14 +215,6 @@ class AppendRequest(_message.Message):
     advance_own_line: bool
     def __init__(self, timeline: _Optional[str] = ..., message_id: _Optional[str] = ..., sender: _Optional[str] = ..., type: _Optional[str] = ..., payload: _Optional[bytes] = ..., attributes: _Optional[_Mapping[str, str]] = ..., client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., expected_last_seq_id: _Optional[int] = ..., fan_out: _Optional[_Union[FanOut, _Mapping]] = ..., advance_sender_cursor: _Optional[bool] = ..., timer_seconds: _Optional[int] = ..., expires_at: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., advance_own_line: _Optional[bool] = ...) -> None: ...
 
-class FanOut(_message.Message):
-    __slots__ = ("recipients", "inboxes")
-    RECIPIENTS_FIELD_NUMBER: _ClassVar[int]
-    INBOXES_FIELD_NUMBER: _ClassVar[int]
-    recipients: bool
-    inboxes: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, recipients: _Optional[bool] = ..., inboxes: _Optional[_Iterable[str]] = ...) -> None: ...
-
 class AppendResponse(_message.Message):
     __slots__ = ("seq_id", "server_time", "digest", "duplicate", "position", "inboxes", "recipients_version", "participants_version")
     SEQ_ID_FIELD_NUMBER: _ClassVar[int]
@@ -307,37 +299,6 @@ class ReadRequest(_message.Message):
     without_expired: bool
     def __init__(self, timeline: _Optional[str] = ..., from_seq_id: _Optional[int] = ..., before_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., from_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., from_message_id: _Optional[str] = ..., around_message_id: _Optional[str] = ..., to_seq_id: _Optional[int] = ..., to_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., to_message_id: _Optional[str] = ..., from_client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., to_client_time: _Optional[_Union[datetime.datetime, _timestamp_pb2.Timestamp, _Mapping]] = ..., exclude_from: _Optional[bool] = ..., exclude_to: _Optional[bool] = ..., without_redacted: _Optional[bool] = ..., limit: _Optional[int] = ..., messages_only: _Optional[bool] = ..., sender: _Optional[str] = ..., max_bytes: _Optional[int] = ..., direction: _Optional[_Union[Direction, str]] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., reader: _Optional[str] = ..., ack: _Optional[_Union[ReadAck, _Mapping]] = ..., without_content: _Optional[bool] = ..., tags: _Optional[_Iterable[str]] = ..., without_reactions: _Optional[bool] = ..., without_replies: _Optional[bool] = ..., with_summaries: _Optional[bool] = ..., with_previous_digests: _Optional[bool] = ..., without_expired: _Optional[bool] = ...) -> None: ...
 
-class Consistency(_message.Message):
-    __slots__ = ("linearizable", "session", "local")
-    class Linearizable(_message.Message):
-        __slots__ = ()
-        def __init__(self) -> None: ...
-    class Session(_message.Message):
-        __slots__ = ("position",)
-        POSITION_FIELD_NUMBER: _ClassVar[int]
-        position: bytes
-        def __init__(self, position: _Optional[bytes] = ...) -> None: ...
-    class Local(_message.Message):
-        __slots__ = ("max_staleness_millis",)
-        MAX_STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
-        max_staleness_millis: int
-        def __init__(self, max_staleness_millis: _Optional[int] = ...) -> None: ...
-    LINEARIZABLE_FIELD_NUMBER: _ClassVar[int]
-    SESSION_FIELD_NUMBER: _ClassVar[int]
-    LOCAL_FIELD_NUMBER: _ClassVar[int]
-    linearizable: Consistency.Linearizable
-    session: Consistency.Session
-    local: Consistency.Local
-    def __init__(self, linearizable: _Optional[_Union[Consistency.Linearizable, _Mapping]] = ..., session: _Optional[_Union[Consistency.Session, _Mapping]] = ..., local: _Optional[_Union[Consistency.Local, _Mapping]] = ...) -> None: ...
-
-class ReadAck(_message.Message):
-    __slots__ = ("delivered_seq_id", "read_seq_id")
-    DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
-    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
-    delivered_seq_id: int
-    read_seq_id: int
-    def __init__(self, delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
-
 class ReadResponse(_message.Message):
     __slots__ = ("messages", "first_seq_id", "last_seq_id", "has_more", "previous_digest", "timeline", "position", "applied_index", "staleness_millis", "floor_seq_id", "summaries", "next_seq_id", "previous_digests", "older_seq_id")
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
@@ -370,6 +331,48 @@ class ReadResponse(_message.Message):
     older_seq_id: int
     def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., first_seq_id: _Optional[int] = ..., last_seq_id: _Optional[int] = ..., has_more: _Optional[bool] = ..., previous_digest: _Optional[bytes] = ..., timeline: _Optional[_Union[Timeline, _Mapping]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., summaries: _Optional[_Iterable[_Union[MessageSummary, _Mapping]]] = ..., next_seq_id: _Optional[int] = ..., previous_digests: _Optional[_Iterable[bytes]] = ..., older_seq_id: _Optional[int] = ...) -> None: ...
 
+class SyncRequest(_message.Message):
+    __slots__ = ("reader", "have", "acks", "max_bytes", "limit", "consistency", "page_token", "partial_success")
+    READER_FIELD_NUMBER: _ClassVar[int]
+    HAVE_FIELD_NUMBER: _ClassVar[int]
+    ACKS_FIELD_NUMBER: _ClassVar[int]
+    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    reader: str
+    have: _containers.RepeatedCompositeFieldContainer[SyncPosition]
+    acks: _containers.RepeatedCompositeFieldContainer[AckItem]
+    max_bytes: int
+    limit: int
+    consistency: Consistency
+    page_token: str
+    partial_success: bool
+    def __init__(self, reader: _Optional[str] = ..., have: _Optional[_Iterable[_Union[SyncPosition, _Mapping]]] = ..., acks: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., max_bytes: _Optional[int] = ..., limit: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., page_token: _Optional[str] = ..., partial_success: _Optional[bool] = ...) -> None: ...
+
+class SyncResponse(_message.Message):
+    __slots__ = ("timelines", "has_more", "next_page_token", "position", "applied_index", "staleness_millis", "history", "failed_acks", "failed_ack_count")
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    FAILED_ACKS_FIELD_NUMBER: _ClassVar[int]
+    FAILED_ACK_COUNT_FIELD_NUMBER: _ClassVar[int]
+    timelines: _containers.RepeatedCompositeFieldContainer[SyncTimeline]
+    has_more: bool
+    next_page_token: str
+    position: bytes
+    applied_index: int
+    staleness_millis: int
+    history: History
+    failed_acks: _containers.RepeatedCompositeFieldContainer[TimelineError]
+    failed_ack_count: int
+    def __init__(self, timelines: _Optional[_Iterable[_Union[SyncTimeline, _Mapping]]] = ..., has_more: _Optional[bool] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., failed_acks: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ..., failed_ack_count: _Optional[int] = ...) -> None: ...
+
 class TailRequest(_message.Message):
     __slots__ = ("subscribe", "unsubscribe", "credit")
     SUBSCRIBE_FIELD_NUMBER: _ClassVar[int]
@@ -379,6 +382,123 @@ class TailRequest(_message.Message):
     unsubscribe: _containers.RepeatedScalarFieldContainer[int]
     credit: int
     def __init__(self, subscribe: _Optional[_Iterable[_Union[TailSubscription, _Mapping]]] = ..., unsubscribe: _Optional[_Iterable[int]] = ..., credit: _Optional[int] = ...) -> None: ...
+
+class TailResponse(_message.Message):
+    __slots__ = ("events", "position", "applied_index", "staleness_millis", "history", "shared")
+    EVENTS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    HISTORY_FIELD_NUMBER: _ClassVar[int]
+    SHARED_FIELD_NUMBER: _ClassVar[int]
+    events: _containers.RepeatedCompositeFieldContainer[TailEvent]
+    position: bytes
+    applied_index: int
+    staleness_millis: int
+    history: History
+    shared: _containers.RepeatedCompositeFieldContainer[Message]
+    def __init__(self, events: _Optional[_Iterable[_Union[TailEvent, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., shared: _Optional[_Iterable[_Union[Message, _Mapping]]] = ...) -> None: ...
+
+class AckRequest(_message.Message):
+    __slots__ = ("reader", "items", "rewind", "partial_success")
+    READER_FIELD_NUMBER: _ClassVar[int]
+    ITEMS_FIELD_NUMBER: _ClassVar[int]
+    REWIND_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    reader: str
+    items: _containers.RepeatedCompositeFieldContainer[AckItem]
+    rewind: bool
+    partial_success: bool
+    def __init__(self, reader: _Optional[str] = ..., items: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., rewind: _Optional[bool] = ..., partial_success: _Optional[bool] = ...) -> None: ...
+
+class AckResponse(_message.Message):
+    __slots__ = ("cursors", "position", "failed")
+    CURSORS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    FAILED_FIELD_NUMBER: _ClassVar[int]
+    cursors: _containers.RepeatedCompositeFieldContainer[Cursor]
+    position: bytes
+    failed: _containers.RepeatedCompositeFieldContainer[TimelineError]
+    def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., position: _Optional[bytes] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ...) -> None: ...
+
+class FanOut(_message.Message):
+    __slots__ = ("recipients", "inboxes")
+    RECIPIENTS_FIELD_NUMBER: _ClassVar[int]
+    INBOXES_FIELD_NUMBER: _ClassVar[int]
+    recipients: bool
+    inboxes: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, recipients: _Optional[bool] = ..., inboxes: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class Consistency(_message.Message):
+    __slots__ = ("linearizable", "session", "local")
+    class Linearizable(_message.Message):
+        __slots__ = ()
+        def __init__(self) -> None: ...
+    class Session(_message.Message):
+        __slots__ = ("position",)
+        POSITION_FIELD_NUMBER: _ClassVar[int]
+        position: bytes
+        def __init__(self, position: _Optional[bytes] = ...) -> None: ...
+    class Local(_message.Message):
+        __slots__ = ("max_staleness_millis",)
+        MAX_STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
+        max_staleness_millis: int
+        def __init__(self, max_staleness_millis: _Optional[int] = ...) -> None: ...
+    LINEARIZABLE_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    LOCAL_FIELD_NUMBER: _ClassVar[int]
+    linearizable: Consistency.Linearizable
+    session: Consistency.Session
+    local: Consistency.Local
+    def __init__(self, linearizable: _Optional[_Union[Consistency.Linearizable, _Mapping]] = ..., session: _Optional[_Union[Consistency.Session, _Mapping]] = ..., local: _Optional[_Union[Consistency.Local, _Mapping]] = ...) -> None: ...
+
+class ReadAck(_message.Message):
+    __slots__ = ("delivered_seq_id", "read_seq_id")
+    DELIVERED_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    READ_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    delivered_seq_id: int
+    read_seq_id: int
+    def __init__(self, delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ...) -> None: ...
+
+class SyncPosition(_message.Message):
+    __slots__ = ("timeline", "after_seq_id", "from_cursor", "priority", "digests", "only", "catch_up")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    FROM_CURSOR_FIELD_NUMBER: _ClassVar[int]
+    PRIORITY_FIELD_NUMBER: _ClassVar[int]
+    DIGESTS_FIELD_NUMBER: _ClassVar[int]
+    ONLY_FIELD_NUMBER: _ClassVar[int]
+    CATCH_UP_FIELD_NUMBER: _ClassVar[int]
+    timeline: str
+    after_seq_id: int
+    from_cursor: bool
+    priority: SyncPriority
+    digests: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
+    only: _containers.RepeatedCompositeFieldContainer[SeqInterval]
+    catch_up: CatchUp
+    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., from_cursor: _Optional[bool] = ..., priority: _Optional[_Union[SyncPriority, str]] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., only: _Optional[_Iterable[_Union[SeqInterval, _Mapping]]] = ..., catch_up: _Optional[_Union[CatchUp, _Mapping]] = ...) -> None: ...
+
+class SyncTimeline(_message.Message):
+    __slots__ = ("timeline", "after_seq_id", "messages", "previous_digest", "has_more", "trimmed_to_seq_id", "cursor", "diverged", "caught_up")
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
+    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
+    TRIMMED_TO_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
+    CURSOR_FIELD_NUMBER: _ClassVar[int]
+    DIVERGED_FIELD_NUMBER: _ClassVar[int]
+    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
+    timeline: Timeline
+    after_seq_id: int
+    messages: _containers.RepeatedCompositeFieldContainer[Message]
+    previous_digest: bytes
+    has_more: bool
+    trimmed_to_seq_id: int
+    cursor: Cursor
+    diverged: Diverged
+    caught_up: CaughtUp
+    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., after_seq_id: _Optional[int] = ..., messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., has_more: _Optional[bool] = ..., trimmed_to_seq_id: _Optional[int] = ..., cursor: _Optional[_Union[Cursor, _Mapping]] = ..., diverged: _Optional[_Union[Diverged, _Mapping]] = ..., caught_up: _Optional[_Union[CaughtUp, _Mapping]] = ...) -> None: ...
 
 class TailSubscription(_message.Message):
     __slots__ = ("tag", "timeline", "after_seq_id", "newest", "priority", "notify_only", "digests", "reader")
@@ -399,22 +519,6 @@ class TailSubscription(_message.Message):
     digests: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
     reader: str
     def __init__(self, tag: _Optional[int] = ..., timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., newest: _Optional[bool] = ..., priority: _Optional[_Union[TailPriority, str]] = ..., notify_only: _Optional[bool] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., reader: _Optional[str] = ...) -> None: ...
-
-class TailResponse(_message.Message):
-    __slots__ = ("events", "position", "applied_index", "staleness_millis", "history", "shared")
-    EVENTS_FIELD_NUMBER: _ClassVar[int]
-    POSITION_FIELD_NUMBER: _ClassVar[int]
-    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
-    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
-    HISTORY_FIELD_NUMBER: _ClassVar[int]
-    SHARED_FIELD_NUMBER: _ClassVar[int]
-    events: _containers.RepeatedCompositeFieldContainer[TailEvent]
-    position: bytes
-    applied_index: int
-    staleness_millis: int
-    history: History
-    shared: _containers.RepeatedCompositeFieldContainer[Message]
-    def __init__(self, events: _Optional[_Iterable[_Union[TailEvent, _Mapping]]] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., shared: _Optional[_Iterable[_Union[Message, _Mapping]]] = ...) -> None: ...
 
 class TailEvent(_message.Message):
     __slots__ = ("tag", "messages", "notice", "caught_up", "trimmed", "error", "unsubscribed", "entries")
@@ -468,100 +572,6 @@ class TailUnsubscribed(_message.Message):
     __slots__ = ()
     def __init__(self) -> None: ...
 
-class SyncRequest(_message.Message):
-    __slots__ = ("reader", "have", "acks", "max_bytes", "limit", "consistency", "page_token", "partial_success")
-    READER_FIELD_NUMBER: _ClassVar[int]
-    HAVE_FIELD_NUMBER: _ClassVar[int]
-    ACKS_FIELD_NUMBER: _ClassVar[int]
-    MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
-    LIMIT_FIELD_NUMBER: _ClassVar[int]
-    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
-    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
-    PARTIAL_SUCCESS_FIELD_NUMBER: _ClassVar[int]
-    reader: str
-    have: _containers.RepeatedCompositeFieldContainer[SyncPosition]
-    acks: _containers.RepeatedCompositeFieldContainer[AckItem]
-    max_bytes: int
-    limit: int
-    consistency: Consistency
-    page_token: str
-    partial_success: bool
-    def __init__(self, reader: _Optional[str] = ..., have: _Optional[_Iterable[_Union[SyncPosition, _Mapping]]] = ..., acks: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., max_bytes: _Optional[int] = ..., limit: _Optional[int] = ..., consistency: _Optional[_Union[Consistency, _Mapping]] = ..., page_token: _Optional[str] = ..., partial_success: _Optional[bool] = ...) -> None: ...
-
-class SyncPosition(_message.Message):
-    __slots__ = ("timeline", "after_seq_id", "from_cursor", "priority", "digests", "only", "catch_up")
-    TIMELINE_FIELD_NUMBER: _ClassVar[int]
-    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
-    FROM_CURSOR_FIELD_NUMBER: _ClassVar[int]
-    PRIORITY_FIELD_NUMBER: _ClassVar[int]
-    DIGESTS_FIELD_NUMBER: _ClassVar[int]
-    ONLY_FIELD_NUMBER: _ClassVar[int]
-    CATCH_UP_FIELD_NUMBER: _ClassVar[int]
-    timeline: str
-    after_seq_id: int
-    from_cursor: bool
-    priority: SyncPriority
-    digests: _containers.RepeatedCompositeFieldContainer[VerifyPoint]
-    only: _containers.RepeatedCompositeFieldContainer[SeqInterval]
-    catch_up: CatchUp
-    def __init__(self, timeline: _Optional[str] = ..., after_seq_id: _Optional[int] = ..., from_cursor: _Optional[bool] = ..., priority: _Optional[_Union[SyncPriority, str]] = ..., digests: _Optional[_Iterable[_Union[VerifyPoint, _Mapping]]] = ..., only: _Optional[_Iterable[_Union[SeqInterval, _Mapping]]] = ..., catch_up: _Optional[_Union[CatchUp, _Mapping]] = ...) -> None: ...
-
-class SyncResponse(_message.Message):
-    __slots__ = ("timelines", "has_more", "next_page_token", "position", "applied_index", "staleness_millis", "history", "failed_acks", "failed_ack_count")
-    TIMELINES_FIELD_NUMBER: _ClassVar[int]
-    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
-    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
-    POSITION_FIELD_NUMBER: _ClassVar[int]
-    APPLIED_INDEX_FIELD_NUMBER: _ClassVar[int]
-    STALENESS_MILLIS_FIELD_NUMBER: _ClassVar[int]
-    HISTORY_FIELD_NUMBER: _ClassVar[int]
-    FAILED_ACKS_FIELD_NUMBER: _ClassVar[int]
-    FAILED_ACK_COUNT_FIELD_NUMBER: _ClassVar[int]
-    timelines: _containers.RepeatedCompositeFieldContainer[SyncTimeline]
-    has_more: bool
-    next_page_token: str
-    position: bytes
-    applied_index: int
-    staleness_millis: int
-    history: History
-    failed_acks: _containers.RepeatedCompositeFieldContainer[TimelineError]
-    failed_ack_count: int
-    def __init__(self, timelines: _Optional[_Iterable[_Union[SyncTimeline, _Mapping]]] = ..., has_more: _Optional[bool] = ..., next_page_token: _Optional[str] = ..., position: _Optional[bytes] = ..., applied_index: _Optional[int] = ..., staleness_millis: _Optional[int] = ..., history: _Optional[_Union[History, _Mapping]] = ..., failed_acks: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ..., failed_ack_count: _Optional[int] = ...) -> None: ...
-
-class SyncTimeline(_message.Message):
-    __slots__ = ("timeline", "after_seq_id", "messages", "previous_digest", "has_more", "trimmed_to_seq_id", "cursor", "diverged", "caught_up")
-    TIMELINE_FIELD_NUMBER: _ClassVar[int]
-    AFTER_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
-    MESSAGES_FIELD_NUMBER: _ClassVar[int]
-    PREVIOUS_DIGEST_FIELD_NUMBER: _ClassVar[int]
-    HAS_MORE_FIELD_NUMBER: _ClassVar[int]
-    TRIMMED_TO_SEQ_ID_FIELD_NUMBER: _ClassVar[int]
-    CURSOR_FIELD_NUMBER: _ClassVar[int]
-    DIVERGED_FIELD_NUMBER: _ClassVar[int]
-    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
-    timeline: Timeline
-    after_seq_id: int
-    messages: _containers.RepeatedCompositeFieldContainer[Message]
-    previous_digest: bytes
-    has_more: bool
-    trimmed_to_seq_id: int
-    cursor: Cursor
-    diverged: Diverged
-    caught_up: CaughtUp
-    def __init__(self, timeline: _Optional[_Union[Timeline, _Mapping]] = ..., after_seq_id: _Optional[int] = ..., messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., previous_digest: _Optional[bytes] = ..., has_more: _Optional[bool] = ..., trimmed_to_seq_id: _Optional[int] = ..., cursor: _Optional[_Union[Cursor, _Mapping]] = ..., diverged: _Optional[_Union[Diverged, _Mapping]] = ..., caught_up: _Optional[_Union[CaughtUp, _Mapping]] = ...) -> None: ...
-
-class AckRequest(_message.Message):
-    __slots__ = ("reader", "items", "rewind", "partial_success")
-    READER_FIELD_NUMBER: _ClassVar[int]
-    ITEMS_FIELD_NUMBER: _ClassVar[int]
-    REWIND_FIELD_NUMBER: _ClassVar[int]
-    PARTIAL_SUCCESS_FIELD_NUMBER: _ClassVar[int]
-    reader: str
-    items: _containers.RepeatedCompositeFieldContainer[AckItem]
-    rewind: bool
-    partial_success: bool
-    def __init__(self, reader: _Optional[str] = ..., items: _Optional[_Iterable[_Union[AckItem, _Mapping]]] = ..., rewind: _Optional[bool] = ..., partial_success: _Optional[bool] = ...) -> None: ...
-
 class AckItem(_message.Message):
     __slots__ = ("timeline", "delivered_seq_id", "read_seq_id", "floor_seq_id", "main_read_seq_id")
     TIMELINE_FIELD_NUMBER: _ClassVar[int]
@@ -575,16 +585,6 @@ class AckItem(_message.Message):
     floor_seq_id: int
     main_read_seq_id: int
     def __init__(self, timeline: _Optional[str] = ..., delivered_seq_id: _Optional[int] = ..., read_seq_id: _Optional[int] = ..., floor_seq_id: _Optional[int] = ..., main_read_seq_id: _Optional[int] = ...) -> None: ...
-
-class AckResponse(_message.Message):
-    __slots__ = ("cursors", "position", "failed")
-    CURSORS_FIELD_NUMBER: _ClassVar[int]
-    POSITION_FIELD_NUMBER: _ClassVar[int]
-    FAILED_FIELD_NUMBER: _ClassVar[int]
-    cursors: _containers.RepeatedCompositeFieldContainer[Cursor]
-    position: bytes
-    failed: _containers.RepeatedCompositeFieldContainer[TimelineError]
-    def __init__(self, cursors: _Optional[_Iterable[_Union[Cursor, _Mapping]]] = ..., position: _Optional[bytes] = ..., failed: _Optional[_Iterable[_Union[TimelineError, _Mapping]]] = ...) -> None: ...
 
 class Cursor(_message.Message):
     __slots__ = ("timeline", "reader", "delivered_seq_id", "read_seq_id", "updated_at", "last_seq_id", "floor_seq_id", "unread", "last_server_time", "first_seq_id", "preview", "unread_mentions", "next_mention_seq_id", "from_seq_id")

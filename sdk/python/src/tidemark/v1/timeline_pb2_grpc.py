@@ -26,15 +26,22 @@ if _version_not_supported:
 
 
 class TimelineServiceStub:
-    """TimelineService is what frontends call. A frontend needs the first five calls: Append, Read, Tail, Sync and Ack.
-    Every method can be called on any node: a follower forwards writes to the leader.
+    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
+    calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
 
-    Errors carry a google.rpc.ErrorInfo with domain "tidemark" and a stable reason;
-    docs/errors.md says for each what was done and whether to retry.
+    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
+    participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
+    a grant gives to a caller. See docs/reference/glossary.md for all terms.
 
-    Any call can carry the position of an earlier reply as the metadata
-    "tidemark-if-history-of-bin". It is refused with HISTORY_CHANGED, and changes nothing,
-    unless the cluster is still in the history of that position.
+    In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
+    one of several alternatives.
+
+    An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
+    docs/errors.md says whether the call took effect and whether to retry.
+
+    Any call can carry the position of an earlier response in the metadata "tidemark-if-history-of-bin". If the cluster
+    is no longer in the history of that position, as after a restore, the call fails with HISTORY_CHANGED and changes
+    nothing.
     """
 
     def __init__(self, channel):
@@ -53,15 +60,15 @@ class TimelineServiceStub:
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.ReadRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_timeline__pb2.ReadResponse.FromString,
                 _registered_method=True)
-        self.Tail = channel.stream_stream(
-                '/tidemark.v1.TimelineService/Tail',
-                request_serializer=tidemark_dot_v1_dot_timeline__pb2.TailRequest.SerializeToString,
-                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.TailResponse.FromString,
-                _registered_method=True)
         self.Sync = channel.unary_unary(
                 '/tidemark.v1.TimelineService/Sync',
                 request_serializer=tidemark_dot_v1_dot_timeline__pb2.SyncRequest.SerializeToString,
                 response_deserializer=tidemark_dot_v1_dot_timeline__pb2.SyncResponse.FromString,
+                _registered_method=True)
+        self.Tail = channel.stream_stream(
+                '/tidemark.v1.TimelineService/Tail',
+                request_serializer=tidemark_dot_v1_dot_timeline__pb2.TailRequest.SerializeToString,
+                response_deserializer=tidemark_dot_v1_dot_timeline__pb2.TailResponse.FromString,
                 _registered_method=True)
         self.Ack = channel.unary_unary(
                 '/tidemark.v1.TimelineService/Ack',
@@ -231,303 +238,325 @@ class TimelineServiceStub:
 
 
 class TimelineServiceServicer:
-    """TimelineService is what frontends call. A frontend needs the first five calls: Append, Read, Tail, Sync and Ack.
-    Every method can be called on any node: a follower forwards writes to the leader.
+    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
+    calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
 
-    Errors carry a google.rpc.ErrorInfo with domain "tidemark" and a stable reason;
-    docs/errors.md says for each what was done and whether to retry.
+    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
+    participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
+    a grant gives to a caller. See docs/reference/glossary.md for all terms.
 
-    Any call can carry the position of an earlier reply as the metadata
-    "tidemark-if-history-of-bin". It is refused with HISTORY_CHANGED, and changes nothing,
-    unless the cluster is still in the history of that position.
+    In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
+    one of several alternatives.
+
+    An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
+    docs/errors.md says whether the call took effect and whether to retry.
+
+    Any call can carry the position of an earlier response in the metadata "tidemark-if-history-of-bin". If the cluster
+    is no longer in the history of that position, as after a restore, the call fails with HISTORY_CHANGED and changes
+    nothing.
     """
 
     def Append(self, request, context):
-        """Append adds one message. It is exactly-once per (timeline, message_id).
+        """Append adds one message to the end of a timeline. It is idempotent: a retry with the same timeline and message_id
+        returns the first result, and adds nothing.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Read(self, request, context):
-        """Read returns one page of a timeline. A backward read has the messages that a screen draws, and a forward read has
-        the log.
-        """
-        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
-        context.set_details('Method not implemented!')
-        raise NotImplementedError('Method not implemented!')
-
-    def Tail(self, request_iterator, context):
-        """Tail delivers every message after a start, once and in order, to any number of
-        subscriptions on one stream. Any node serves it from its own state, as far as it has
-        applied; to go on after a failure, subscribe on any node after the last message
-        that was received. The client ends the stream; a node that stops ends it with STOPPING.
+        """Read returns one page of a timeline. By default, a forward read returns every entry, including the entries that
+        record edits and reactions, and a backward read returns only the messages that a chat screen shows. See
+        docs/reference/calls.md for the rules of pages.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Sync(self, request, context):
-        """Sync returns what is new in many timelines, under one budget: what a device asks for
-        when it comes back. It may carry the acknowledgement of what the last Sync returned.
+        """Sync returns the new entries of many timelines in one response of limited size, as a device needs after it
+        reconnects. The request can also acknowledge what the previous Sync returned.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Tail(self, request_iterator, context):
+        """Tail streams the entries of timelines as they are appended, each once and in order. One stream carries many
+        subscriptions. Any node serves the stream from the data that it has applied. After a failure, subscribe again on
+        any node, after the last SeqId received. The stream lasts until the client ends it, or until the node stops and
+        ends it with STOPPING.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Ack(self, request, context):
-        """Ack moves a reader's cursors forward.
+        """Ack moves a reader's cursors, which record how far the reader has received and read each timeline. The reader's
+        first Ack in a timeline creates the cursor. Without rewind, marks only move forward, so the call is idempotent.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def AppendBatch(self, request, context):
-        """AppendBatch adds up to 1,024 messages of up to 4 MiB together, and reports on each in order.
+        """AppendBatch adds up to 1,024 messages, of up to 4 MiB together, and returns a result for each in the same order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def AppendStream(self, request_iterator, context):
-        """AppendStream is pipelined Append. Replies come in any order, by tag. Appends
-        to one timeline take effect in the order sent. One request can carry many of them, and
-        one response many outcomes: see "Frames of appends" in docs/reference/format.md. The stream ends at the first
-        append that may be retried, so that a retry cannot overtake: everything that
-        was not answered is then to be sent again, in the same order.
+        """AppendStream appends many messages without waiting for each response. Appends to one timeline take effect in the
+        order in which they were sent. Responses can arrive in any order, and carry the tag of their request. The stream
+        ends at the first retryable error, so that later appends cannot overtake the retry. Then send all unanswered
+        appends again, in the same order. One request can carry many appends: see "Frames of appends" in
+        docs/reference/format.md.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Get(self, request, context):
-        """Get returns one message.
+        """Get returns one message by its SeqId or its message id. It fails with MESSAGE_NOT_FOUND if the timeline has no such
+        message.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Verify(self, request, context):
-        """Verify compares the digests that a client has with those of a timeline.
+        """Verify checks whether a client's copy of a timeline equals the cluster's, by comparing digests.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Explain(self, request, context):
-        """Explain says what became of one message, for a person who looks for it: where it is in
-        the log, which inboxes have it, which cursors are past it, which nodes have applied it.
-        It is linearizable, and reads all cursors of the timeline.
+        """Explain helps to debug the delivery of one message. It reports the message's log entry, the inboxes that have the
+        message, the cursors that have passed it and the nodes that have applied it. The call is linearizable, and reads
+        all cursors of the timeline.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Revise(self, request, context):
-        """Revise edits or redacts a message. History shows the newest revision at the old SeqId,
-        and a revision entry at the end of the timeline, and of the inboxes that are its
-        recipients now, tells readers of it. It is exactly-once per (timeline, message_id of the
-        revision).
+        """Revise edits a message, or redacts it, which removes its content for good. Reads then return the newest content at
+        the message's original SeqId. The call also appends a revision entry to the timeline and to the recipients'
+        inboxes, from which readers learn of the change. It is idempotent: a retry with the same timeline and message_id
+        returns the first result. See docs/reference/calls.md for the rules.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Changes(self, request, context):
-        """Changes delivers what was changed in all timelines, in the order of the log, each change
-        once, from a position on and as it comes. Any node serves it from its own state, as far
-        as it has applied; positions are the same on all nodes, so to go on after a failure, ask
-        any node from the position of the last change that was dealt with. The client ends the
-        stream; a node that stops ends it with STOPPING.
+        """Changes streams the change feed: the changes of all timelines, each once and in the order of the Raft log. Any node
+        serves the stream from the data that it has applied. Positions are the same on all nodes, so after a failure, call
+        any node with the position of the last change that you processed. The stream lasts until the client ends it, or
+        until the node stops and ends it with STOPPING.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def DeleteCursors(self, request, context):
-        """DeleteCursors has a reader leave timelines: policies and counts wait for it no longer. It
-        can be repeated at will.
+        """DeleteCursors deletes a reader's cursors in some timelines, so that retention policies and counts ignore that
+        reader. It is idempotent. It fails with INVALID_ARGUMENT if the reader is a participant of one of the timelines:
+        remove the participant instead.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListCursors(self, request, context):
-        """ListCursors lists the cursors of a timeline or of a reader.
+        """ListCursors lists the cursors of one timeline or of one reader.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetRecipients(self, request, context):
-        """SetRecipients changes the inboxes that the appends to a timeline reach.
+        """SetRecipients changes a timeline's recipient set: the inboxes that get an entry for each message appended to the
+        timeline.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListRecipients(self, request, context):
-        """ListRecipients lists them, in byte order.
+        """ListRecipients lists the inboxes in a timeline's recipient set, in byte order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetParticipants(self, request, context):
-        """SetParticipants adds, changes and removes the users of a conversation, in one log entry; see
-        docs/reference/participants.md. It can be repeated.
+        """SetParticipants atomically adds, changes and removes the participants of a conversation, and changes its settings.
+        It is idempotent. See docs/reference/participants.md for the rules.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListParticipants(self, request, context):
-        """ListParticipants lists the participants of a timeline, or the timelines of a user. The subscriber of a channel
-        gets only its own record.
+        """ListParticipants lists the participants of a timeline, or the timelines in which a user is a participant. A
+        read-only participant of a channel, which is a conversation without fan-out, gets only its own record.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def UpdateDialogs(self, request, context):
-        """UpdateDialogs mutes, pins, hides and marks conversations for one user; see docs/reference/participants.md. It can
-        be repeated. This call and the next three fail with UPGRADE_INCOMPLETE while the cluster builds the dialogs of
-        restored or upgraded data.
+        """UpdateDialogs changes a user's dialogs: it mutes, pins, hides and marks conversations for that user. It is
+        idempotent. It fails with UPGRADE_INCOMPLETE while the cluster builds the dialogs of restored or upgraded data. See
+        docs/reference/participants.md for the rules.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListDialogs(self, request, context):
-        """ListDialogs lists the dialogs of a user: the pinned ones, then the others, each by latest activity.
+        """ListDialogs lists a user's dialogs, which hold the user's state in each conversation. Pinned dialogs come first,
+        and both groups are ordered by latest activity. It fails with UPGRADE_INCOMPLETE while the cluster builds the
+        dialogs of restored or upgraded data.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SyncDialogs(self, request, context):
-        """SyncDialogs returns what has changed in the dialogs of a user since an earlier call.
+        """SyncDialogs returns the dialogs of a user that have changed since an earlier call. It fails with UPGRADE_INCOMPLETE
+        while the cluster builds the dialogs of restored or upgraded data.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetUnread(self, request, context):
-        """GetUnread returns the unread totals of up to 1,000 users.
+        """GetUnread returns the unread counts of up to 1,000 users. It fails with UPGRADE_INCOMPLETE while the cluster builds
+        the dialogs of restored or upgraded data.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CountTags(self, request, context):
-        """CountTags counts the messages with some tags, and the reactions and replies to some messages; see
-        docs/reference/tags.md. It needs what a Read needs. It never waits for the archive.
+        """CountTags counts the messages that have given tags, and the reactions and replies to given messages. It needs the
+        same permissions as Read, and never waits for the archive. See docs/reference/tags.md for the rules.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListThreads(self, request, context):
-        """ListThreads lists the threads that a user follows and that have unread replies, the latest reply first. It covers
-        conversations with collapsed threads; see docs/reference/tags.md.
+        """ListThreads lists the threads that a user follows and that have unread replies, the thread with the latest reply
+        first. It covers only conversations with collapsed threads; see docs/reference/tags.md.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def UpdateBlocks(self, request, context):
-        """UpdateBlocks blocks and unblocks users for one user; see docs/build/blocking.md. It can be repeated.
+        """UpdateBlocks blocks and unblocks other users for one user. It is idempotent. See docs/build/blocking.md for the
+        effects.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListBlocks(self, request, context):
-        """ListBlocks returns all users that a user has blocked. Only that user, and a caller with the verb backup, may
-        call it.
+        """ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb backup, may call
+        it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def FindUser(self, request, context):
-        """FindUser searches all timelines for what they have of a user, one step in each call. It needs
-        the verb admin.
+        """FindUser searches all timelines for a user's messages, cursors and places in recipient sets. Each call does one
+        step of the search. It is linearizable, and needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def EraseUser(self, request, context):
-        """EraseUser starts a job of the cluster that erases a user, and returns without waiting for it; see
-        docs/concepts/deletion.md. It can be repeated: a job that runs then makes one more pass. This call and the next
-        need the verb erase-user on the user. EraseUser first revokes the credentials that the user has
-        now.
+        """EraseUser revokes a user's current credentials, starts a background job that erases the user, and returns without
+        waiting for the job. A retry is safe, but adds a pass to a running job, so poll with GetUserErasure instead. The
+        call needs the verb erase-user on the user. See docs/concepts/deletion.md for what is erased.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetUserErasure(self, request, context):
-        """GetUserErasure returns the last job that EraseUser has started for a user. It is linearizable.
+        """GetUserErasure returns the last job that EraseUser started for a user. It is linearizable, and needs the verb
+        erase-user on the user.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def UpdateTimeline(self, request, context):
-        """UpdateTimeline changes the attributes of a timeline, and creates it if it does not exist.
+        """UpdateTimeline changes the attributes of a timeline, and creates the timeline if it does not exist.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Trim(self, request, context):
-        """Trim takes away the oldest messages of a timeline.
+        """Trim removes the oldest entries of a timeline. One call does a limited amount of work, so repeat the call until
+        trimmed is 0.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def DeleteTimeline(self, request, context):
-        """DeleteTimeline takes away all of a timeline.
+        """DeleteTimeline deletes a timeline with its messages, cursors, participants, recipient set and attributes. Reads
+        then fail with TIMELINE_NOT_FOUND. A later append creates the timeline again and continues after its last SeqId, so
+        a SeqId never names two messages. The deleted message ids can be used again.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetPolicy(self, request, context):
-        """SetPolicy says which messages of the timelines with a prefix may be trimmed.
+        """SetPolicy sets or removes a retention policy, by which the cluster trims or archives the timelines whose ids have a
+        given prefix.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListPolicies(self, request, context):
-        """ListPolicies lists all retention policies, in byte order of their prefixes.
+        """ListPolicies lists the retention policies that the caller may set, in byte order of their prefixes.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Import(self, request, context):
-        """Import puts messages of an older history into a timeline, with the SeqIds and server
-        times that they had: all or nothing. It can be repeated: what is there is passed over.
+        """Import atomically adds existing history to a timeline, and keeps the original SeqIds and server times. It is
+        idempotent: it skips the messages that the timeline already has.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetTimeline(self, request, context):
-        """GetTimeline returns a timeline's head. For a deleted timeline it fails with TIMELINE_NOT_FOUND, as Read does, and
-        the error's metadata has the last_seq_id after which the numbers continue.
+        """GetTimeline returns a timeline's summary and attributes. It fails with TIMELINE_NOT_FOUND if the timeline does not
+        exist. For a deleted timeline, the error's metadata has last_seq_id, after which the SeqIds will continue.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListTimelines(self, request, context):
-        """ListTimelines lists timelines by prefix, in byte order of their ids unless it is asked for another.
+        """ListTimelines lists the timelines that have a given prefix and that the caller may see, by default in byte order of
+        their ids.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -546,15 +575,15 @@ def add_TimelineServiceServicer_to_server(servicer, server):
                     request_deserializer=tidemark_dot_v1_dot_timeline__pb2.ReadRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_timeline__pb2.ReadResponse.SerializeToString,
             ),
-            'Tail': grpc.stream_stream_rpc_method_handler(
-                    servicer.Tail,
-                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.TailRequest.FromString,
-                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.TailResponse.SerializeToString,
-            ),
             'Sync': grpc.unary_unary_rpc_method_handler(
                     servicer.Sync,
                     request_deserializer=tidemark_dot_v1_dot_timeline__pb2.SyncRequest.FromString,
                     response_serializer=tidemark_dot_v1_dot_timeline__pb2.SyncResponse.SerializeToString,
+            ),
+            'Tail': grpc.stream_stream_rpc_method_handler(
+                    servicer.Tail,
+                    request_deserializer=tidemark_dot_v1_dot_timeline__pb2.TailRequest.FromString,
+                    response_serializer=tidemark_dot_v1_dot_timeline__pb2.TailResponse.SerializeToString,
             ),
             'Ack': grpc.unary_unary_rpc_method_handler(
                     servicer.Ack,
@@ -730,15 +759,22 @@ def add_TimelineServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class TimelineService:
-    """TimelineService is what frontends call. A frontend needs the first five calls: Append, Read, Tail, Sync and Ack.
-    Every method can be called on any node: a follower forwards writes to the leader.
+    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
+    calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
 
-    Errors carry a google.rpc.ErrorInfo with domain "tidemark" and a stable reason;
-    docs/errors.md says for each what was done and whether to retry.
+    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
+    participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
+    a grant gives to a caller. See docs/reference/glossary.md for all terms.
 
-    Any call can carry the position of an earlier reply as the metadata
-    "tidemark-if-history-of-bin". It is refused with HISTORY_CHANGED, and changes nothing,
-    unless the cluster is still in the history of that position.
+    In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
+    one of several alternatives.
+
+    An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
+    docs/errors.md says whether the call took effect and whether to retry.
+
+    Any call can carry the position of an earlier response in the metadata "tidemark-if-history-of-bin". If the cluster
+    is no longer in the history of that position, as after a restore, the call fails with HISTORY_CHANGED and changes
+    nothing.
     """
 
     @staticmethod
@@ -796,33 +832,6 @@ class TimelineService:
             _registered_method=True)
 
     @staticmethod
-    def Tail(request_iterator,
-            target,
-            options=(),
-            channel_credentials=None,
-            call_credentials=None,
-            insecure=False,
-            compression=None,
-            wait_for_ready=None,
-            timeout=None,
-            metadata=None):
-        return grpc.experimental.stream_stream(
-            request_iterator,
-            target,
-            '/tidemark.v1.TimelineService/Tail',
-            tidemark_dot_v1_dot_timeline__pb2.TailRequest.SerializeToString,
-            tidemark_dot_v1_dot_timeline__pb2.TailResponse.FromString,
-            options,
-            channel_credentials,
-            insecure,
-            call_credentials,
-            compression,
-            wait_for_ready,
-            timeout,
-            metadata,
-            _registered_method=True)
-
-    @staticmethod
     def Sync(request,
             target,
             options=(),
@@ -839,6 +848,33 @@ class TimelineService:
             '/tidemark.v1.TimelineService/Sync',
             tidemark_dot_v1_dot_timeline__pb2.SyncRequest.SerializeToString,
             tidemark_dot_v1_dot_timeline__pb2.SyncResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def Tail(request_iterator,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.stream_stream(
+            request_iterator,
+            target,
+            '/tidemark.v1.TimelineService/Tail',
+            tidemark_dot_v1_dot_timeline__pb2.TailRequest.SerializeToString,
+            tidemark_dot_v1_dot_timeline__pb2.TailResponse.FromString,
             options,
             channel_credentials,
             insecure,
