@@ -324,8 +324,8 @@ type Thread struct {
 	// FirstUnread and Last are the oldest and the newest unread reply. ActiveTime is the server time of Last.
 	FirstUnread, Last SeqID
 	ActiveTime        Time
-	// Read, Following and Left are only in a list of all of a user's threads, which has no counts. Read is the SeqID up
-	// to which the replies do not count. Left says that the user has asked not to follow.
+	// Read, Following and Left are only in a list of all of a user's threads, which has no counts and no ActiveTime.
+	// Read is the SeqID up to which the replies do not count. Left says that the user has asked not to follow.
 	Read            SeqID
 	Following, Left bool
 }

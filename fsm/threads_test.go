@@ -170,7 +170,7 @@ func TestALeftThreadKeepsOnlyItsMark(t *testing.T) {
 		b.succeed(b.update("bob", u).Err)
 	}
 	page, err := b.store.Threads(&query.ThreadQuery{DialogQuery: *dialogsOf("bob", 5), Timeline: team, All: true})
-	want := []tidemark.Thread{{Timeline: team, Root: 1, Read: 2, Left: true}}
+	want := []tidemark.Thread{{Timeline: team, Root: 1, Read: 2, Left: true, ActiveTime: tidemark.NoTime}}
 	if b.succeed(err); !slices.Equal(page.Threads, want) {
 		t.Errorf("all threads of bob are %+v", page.Threads)
 	}
@@ -208,7 +208,10 @@ func TestThreadsCanBeCopied(t *testing.T) {
 		t.Errorf("bob has the unread threads %+v", threads)
 	}
 	page, err := b.store.Threads(&query.ThreadQuery{DialogQuery: *dialogsOf("bob", 5), Timeline: team, All: true})
-	want := []tidemark.Thread{{Timeline: team, Root: 1, Read: 3, Following: true}, {Timeline: team, Root: 2, Left: true}}
+	want := []tidemark.Thread{
+		{Timeline: team, Root: 1, Read: 3, Following: true, ActiveTime: tidemark.NoTime},
+		{Timeline: team, Root: 2, Left: true, ActiveTime: tidemark.NoTime},
+	}
 	if b.succeed(err); !slices.Equal(page.Threads, want) || page.Roots[0] != nil || page.Roots[1] == nil {
 		t.Errorf("all threads of bob are %+v", page)
 	}

@@ -133,7 +133,7 @@ func (p *threadPager) addAll(h *tidemark.Head) error {
 	from := userThreads{h.Number, keyOfUser(string(p.user.user))}.key(userFollowings, after.SeqID+1)
 	return v.scanNumbers(from, func(root tidemark.SeqID, n numbers) bool {
 		f := followingOf(n)
-		t := tidemark.Thread{Timeline: h.Timeline, Root: root, Read: f.read}
+		t := tidemark.Thread{Timeline: h.Timeline, Root: root, Read: f.read, ActiveTime: tidemark.NoTime}
 		t.Following = f.state == threadFollowed
 		t.Left = f.state == threadLeft
 		p.listed = append(p.listed, listedThread{t, query.ThreadPlace{SeqID: root}})

@@ -90,7 +90,7 @@ func TestThreadsAreListedAndLeft(t *testing.T) {
 			Timeline: "conv/1", LeaveThreads: []tidemark.SeqID{1}, ReadTags: []tidemark.TagMark{{Tag: "thread/2", Read: 5}},
 		}))(t)
 		all := must(ann.ListThreads(ctx, "ann", "", client.ThreadsIn("conv/1"), client.AllThreads()))(t).Threads
-		if len(all) != 3 || !all[0].Left || !all[1].Following || all[1].Read != 5 {
+		if len(all) != 3 || !all[0].Left || !all[1].Following || all[1].Read != 5 || !all[1].ActiveTime.Go().IsZero() {
 			t.Errorf("all threads are %+v", all)
 		}
 		q := tidemark.UnreadQuery{User: "ann", Timelines: []tidemark.TimelineID{"conv/1"}}
