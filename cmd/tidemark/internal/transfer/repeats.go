@@ -107,7 +107,8 @@ func (r *repeats) trimmed(ctx context.Context, d *tidemark.Draft, written time.T
 	if written.After(start) {
 		return false, nil
 	}
-	r.warnf("%s was trimmed or deleted, and messages from before its start are left out; --overrule appends them", r.id)
+	r.warnf("%s was trimmed or deleted, and messages from before its start are left out; "+
+		"--overrule appends them, except trimmed ones whose ids still hold", r.id)
 	return true, nil
 }
 
