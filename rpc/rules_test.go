@@ -204,7 +204,7 @@ var callRules = []callRule{
 	{"Signal", `{"timelines": ["conv/1", "conv/2"], "sender": "ME#phone"}`, "append append@conv/2"},
 	{"Signal", `{"timelines": ["conv/1"], "sender": "ME", "type": "tidemark.stream"}`, "append"},
 	{"Signal", `{"timelines": ["conv/1"], "sender": "bob"}`, "append append-as"},
-	{"Attach", `{"gateway": "g"}`, "append@presence/ append-as@presence/"},
+	{"Attach", `{"gateway": "g", "max_devices": 1, "instance": 1}`, "append@presence/ append-as@presence/"},
 	{"Multiplex", `{"calls": [{"id": 1, "method": "none"}]}`, "append@presence/ append-as@presence/"},
 	{"Share", `{"calls": [{"id": 1, "by_certificate": true, "method": "none"}]}`, ""},
 	{"GetPresence", `{"users": ["bob"]}`, ""},

@@ -165,7 +165,7 @@ func TestAGatewayThatLosesOneVerbIsDetached(t *testing.T) {
 		for _, lost := range grants {
 			gateway := c.newCaller(grants...)
 			stream := must(pb.NewSessionServiceClient(gateway.conn).Attach(within(t)))(t)
-			must(0, stream.Send(&pb.AttachRequest{Gateway: "g"}))(t)
+			must(0, stream.Send(&pb.AttachRequest{Gateway: "g", MaxDevices: 1, Instance: 1}))(t)
 			must(stream.Recv())(t)
 			lost.Subject = tidemark.Subject(gateway.name)
 			must(c.admin.Access().Revoke(within(t), lost))(t)

@@ -209,7 +209,7 @@ func (g *gateway) Hear(response *pb.AttachResponse, _ bool) {
 }
 
 func (g *gateway) Speak(ctx context.Context, send func(*pb.AttachRequest) error) {
-	for request := (&pb.AttachRequest{Gateway: "g1", MaxDevices: 8}); send(request) == nil && ctx.Err() == nil; {
+	for request := (&pb.AttachRequest{Gateway: "g1", MaxDevices: 8, Instance: 1}); send(request) == nil && ctx.Err() == nil; {
 		request = &pb.AttachRequest{}
 		select {
 		case question := <-g.questions:

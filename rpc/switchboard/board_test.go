@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"path"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -105,6 +106,19 @@ func TestAGatewayThatAttachesAgainKeepsItsSessions(t *testing.T) {
 			t.Errorf("evicted: %v; sessions: %v", out, b.users)
 		}
 	})
+}
+
+func TestAGatewayThatLeavesOutFieldsHarmsNoSession(t *testing.T) {
+	t.Parallel()
+	b := New(0)
+	err := b.introduce(&line{}, &pb.AttachRequest{Gateway: "g", Instance: 7})
+	if err == nil || !strings.Contains(err.Error(), "max_devices") {
+		t.Errorf("without max_devices, which would evict every session: %v", err)
+	}
+	err = b.introduce(&line{}, &pb.AttachRequest{Gateway: "g", MaxDevices: 2})
+	if err == nil || !strings.Contains(err.Error(), "instance") {
+		t.Errorf("without instance, by which gateways would replace each other: %v", err)
+	}
 }
 
 func TestSessionsWithoutANameAreEvictedFirst(t *testing.T) {

@@ -136,8 +136,10 @@ func (b *Board) introduce(l *line, first *pb.AttachRequest) error {
 	switch {
 	case first.GetGateway() == "":
 		return tidemark.Invalid("gateway", "must be given in the first request")
-	case first.GetMaxDevices() > tidemark.MaxUserSessions:
-		return tidemark.Invalid("max_devices", "must be at most %d", tidemark.MaxUserSessions)
+	case first.GetMaxDevices() < 1 || first.GetMaxDevices() > tidemark.MaxUserSessions:
+		return tidemark.Invalid("max_devices", "must be 1 to %d", tidemark.MaxUserSessions)
+	case first.GetInstance() == 0:
+		return tidemark.Invalid("instance", "must be a random number other than 0")
 	}
 	for other := range b.lines {
 		if other.gateway != "" && other.instance == first.GetInstance() {
