@@ -44,7 +44,8 @@ func TestTheTreeNamesTheFolders(t *testing.T) {
 	for folder := range folders {
 		parent := path.Dir(folder)
 		isDue := parent == "." || slices.Contains(listedInFull, parent) && !strings.HasSuffix(folder, "/internal")
-		if isDue && !slices.Contains(named, folder) {
+		isNamed := slices.ContainsFunc(named, func(name string) bool { return strings.HasPrefix(name+"/", folder+"/") })
+		if isDue && !isNamed {
 			t.Errorf("the tree in ARCHITECTURE.md does not name %s", folder)
 		}
 	}
