@@ -93,15 +93,15 @@ type Grant struct {
 	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
 	// verbs lists the actions that the grant allows or denies, at least one. The verbs on timelines are read, tail,
 	// append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import, changes, inspect and moderate.
-	// The verbs backup, audit, member and admin need an empty scope. The verbs sign-out and erase-user apply to users,
+	// The verbs backup, audit, member and admin need an empty `scope`. The verbs sign-out and erase-user apply to users,
 	// and cannot be granted together with other verbs.
 	Verbs []string `protobuf:"bytes,2,rep,name=verbs,proto3" json:"verbs,omitempty"`
 	// scope is the prefix of the timeline ids to which the grant applies. It matches only whole parts of an id, which "/"
 	// separates, and the part "{sub}" stands for the caller's name. If it is empty, the grant applies to the whole
-	// cluster. With sign-out or erase-user, scope is required and is a prefix of principals, such as "user:".
+	// cluster. With sign-out or erase-user, `scope` is required and is a prefix of principals, such as "user:".
 	Scope string `protobuf:"bytes,3,opt,name=scope,proto3" json:"scope,omitempty"`
-	// exact makes scope match exactly one timeline, or one principal for sign-out and erase-user. If it is false, scope
-	// is a prefix.
+	// exact makes `scope` match exactly one timeline, or one principal for sign-out and erase-user. If it is false,
+	// `scope` is a prefix.
 	Exact bool `protobuf:"varint,4,opt,name=exact,proto3" json:"exact,omitempty"`
 	// deny makes the grant deny its verbs. If it is false, the grant allows them.
 	Deny bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
@@ -111,7 +111,7 @@ type Grant struct {
 	Participants bool `protobuf:"varint,6,opt,name=participants,proto3" json:"participants,omitempty"`
 	// as_user limits the grant, in a conversation, to the rights of the user whom a call names as its reader or sender.
 	// It has no effect in a timeline that never had participants. Such a grant can have only the verbs read, tail,
-	// append, revise and ack-any, and can set neither deny nor participants. If the field is false, the named user's
+	// append, revise and ack-any, and can set neither `deny` nor `participants`. If the field is false, the named user's
 	// rights do not limit the grant.
 	AsUser        bool `protobuf:"varint,7,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -341,8 +341,8 @@ func (x *ApiKey) GetPreviousExpiresAt() *timestamppb.Timestamp {
 // given time.
 type Revocation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// principal is the name whose credentials are revoked. The form USER#DEVICE stands for one device that is signed out
-	// permanently.
+	// principal is the name whose credentials are revoked. The form `USER#DEVICE` stands for one device that is signed
+	// out permanently.
 	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
 	// not_before is the time of the revocation. The cluster refuses the principal's credentials that were issued at or
 	// before this time.
@@ -677,14 +677,14 @@ type isChangeAccessRequest_Change interface {
 }
 
 type ChangeAccessRequest_Grant struct {
-	// grant adds verbs to the stored grant that has the same subject, scope, exact, deny, participants and as_user. It
-	// creates the grant if there is none.
+	// grant adds verbs to the stored grant that has the same `subject`, `scope`, `exact`, `deny`, `participants` and
+	// as_user. It creates the grant if there is none.
 	Grant *Grant `protobuf:"bytes,1,opt,name=grant,proto3,oneof"`
 }
 
 type ChangeAccessRequest_Revoke struct {
-	// revoke removes verbs from the stored grant that has the same subject, scope, exact, deny, participants and
-	// as_user. The call fails with ACCESS_RECORD_NOT_FOUND unless that grant has all the listed verbs.
+	// revoke removes verbs from the stored grant that has the same `subject`, `scope`, `exact`, `deny`, `participants`
+	// and as_user. The call fails with ACCESS_RECORD_NOT_FOUND unless that grant has all the listed verbs.
 	Revoke *Grant `protobuf:"bytes,2,opt,name=revoke,proto3,oneof"`
 }
 
@@ -717,7 +717,7 @@ type ChangeAccessRequest_RevokeKey struct {
 
 type ChangeAccessRequest_RevokePrincipal struct {
 	// revoke_principal is the name of a principal whose current credentials the cluster refuses from now on, also on
-	// open streams. The form USER#DEVICE instead signs one device out permanently.
+	// open streams. The form `USER#DEVICE` instead signs one device out permanently.
 	RevokePrincipal string `protobuf:"bytes,8,opt,name=revoke_principal,json=revokePrincipal,proto3,oneof"`
 }
 
@@ -801,7 +801,7 @@ type ListAccessRequest struct {
 	Owner string `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
 	// page_size is the largest number of records on the page, at most 1,000. If it is 0, the limit is 100.
 	PageSize uint32 `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
-	// page_token is the next_page_token of the previous page, which must have had the same kind and owner. If it is
+	// page_token is the next_page_token of the previous page, which must have had the same `kind` and `owner`. If it is
 	// empty, the call returns the first page.
 	PageToken string `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	// consistency says how fresh the list must be. If it is absent, the read is linearizable.
@@ -878,7 +878,7 @@ func (x *ListAccessRequest) GetConsistency() *Consistency {
 // AccessRecord is one stored fact about who may do what.
 type AccessRecord struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Every record in a response sets one of them, according to the kind in the request.
+	// Every record in a response sets one of them, according to the `kind` in the request.
 	//
 	// Types that are valid to be assigned to Record:
 	//
@@ -1207,9 +1207,9 @@ type CanRequest struct {
 	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
 	// timeline is the id of the timeline to ask about. If it is empty, the call returns the verbs on the whole cluster.
 	Timeline string `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// reader is the user, or USER#DEVICE, whom the principal would name in a read of the timeline. In a conversation, the
-	// response then describes that user's participation. The field needs timeline. If it is empty, the response describes
-	// the principal's own participation.
+	// reader is the user, or `USER#DEVICE`, whom the principal would name in a read of the timeline. In a conversation,
+	// the response then describes that user's participation. The field needs `timeline`. If it is empty, the response
+	// describes the principal's own participation.
 	Reader        string `protobuf:"bytes,3,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1270,16 +1270,16 @@ type CanResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// verbs lists the verbs that the principal has whether or not it is a participant. It is empty if there are none.
 	Verbs []string `protobuf:"bytes,1,rep,name=verbs,proto3" json:"verbs,omitempty"`
-	// participant_verbs lists the verbs that depend on being a participant. They apply only if participant is present,
+	// participant_verbs lists the verbs that depend on being a participant. They apply only if `participant` is present,
 	// only as far as its role allows, and only from its first_seq_id on. The list is empty if no such grant applies.
 	ParticipantVerbs []string `protobuf:"bytes,2,rep,name=participant_verbs,json=participantVerbs,proto3" json:"participant_verbs,omitempty"`
-	// participant describes the participation of the principal, or of the request's reader. It is absent if
+	// participant describes the participation of the principal, or of the request's `reader`. It is absent if
 	// participant_verbs is empty, or if that user is not a participant.
 	Participant *Participant `protobuf:"bytes,3,opt,name=participant,proto3" json:"participant,omitempty"`
-	// private_read_marks is true if the participant may see only its own cursors. It is false if participant is absent.
+	// private_read_marks is true if the participant may see only its own cursors. It is false if `participant` is absent.
 	PrivateReadMarks bool `protobuf:"varint,4,opt,name=private_read_marks,json=privateReadMarks,proto3" json:"private_read_marks,omitempty"`
 	// subscriber is true if the participant has the role reader in a channel, and must therefore learn nothing about the
-	// other participants. It is false if participant is absent.
+	// other participants. It is false if `participant` is absent.
 	Subscriber    bool `protobuf:"varint,5,opt,name=subscriber,proto3" json:"subscriber,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

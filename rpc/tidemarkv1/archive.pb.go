@@ -880,7 +880,7 @@ func (x *DamagedRun) GetProblem() string {
 
 type GiveUpRunRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// object is the name of the run's object, as VerifyArchive reports it in DamagedRun.object. It is required.
+	// object is the name of the run's object, as VerifyArchive reports it in `DamagedRun.object`. It is required.
 	Object        string `protobuf:"bytes,1,opt,name=object,proto3" json:"object,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1003,7 +1003,7 @@ type CollectArchiveRequest struct {
 	// seconds without a call.
 	CollectionId string `protobuf:"bytes,1,opt,name=collection_id,json=collectionId,proto3" json:"collection_id,omitempty"`
 	// grace is the age from which garbage is deleted, and must be the same in all calls of a collection. If it is 0, all
-	// garbage is deleted. If it is absent, the leader's own grace period applies. A backup that is older than grace may
+	// garbage is deleted. If it is absent, the leader's own grace period applies. A backup that is older than `grace` may
 	// lose archived messages.
 	Grace         *durationpb.Duration `protobuf:"bytes,2,opt,name=grace,proto3" json:"grace,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1183,7 +1183,7 @@ func (*ClaimArchiveRequest) Descriptor() ([]byte, []int) {
 
 type ClaimArchiveResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// owner is the ArchiveOwner.id under which the cluster writes to the archive.
+	// owner is the `ArchiveOwner.id` under which the cluster writes to the archive.
 	Owner         string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1228,7 +1228,7 @@ func (x *ClaimArchiveResponse) GetOwner() string {
 
 type AdoptArchiveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// owner is the ArchiveOwner.id of the cluster that no longer exists. It is required. The cluster's own id instead
+	// owner is the `ArchiveOwner.id` of the cluster that no longer exists. It is required. The cluster's own id instead
 	// confirms that the leader's archive location is the right one, although the cluster's marker object there is missing
 	// or old.
 	Owner         string `protobuf:"bytes,1,opt,name=owner,proto3" json:"owner,omitempty"`

@@ -46,12 +46,12 @@ type ArchiveServiceClient interface {
 	// needs the verb audit.
 	VerifyArchive(ctx context.Context, in *VerifyArchiveRequest, opts ...grpc.CallOption) (*VerifyArchiveResponse, error)
 	// ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
-	// deletes after the grace period. The call refuses a timeline that a policy would archive again. It needs the verb
-	// admin.
+	// deletes after the grace period. The call fails with INVALID_ARGUMENT if a run of the page belongs to a timeline
+	// whose policy has archive_after, so remove that field from the policy first. It needs the verb admin.
 	ThawArchive(ctx context.Context, in *ThawArchiveRequest, opts ...grpc.CallOption) (*ThawArchiveResponse, error)
 	// CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
 	// garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
-	// or after a second. Repeat it with the same collection_id until the response has done. It needs the verb admin.
+	// or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb admin.
 	CollectArchive(ctx context.Context, in *CollectArchiveRequest, opts ...grpc.CallOption) (*CollectArchiveResponse, error)
 	// ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
 	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.
@@ -159,12 +159,12 @@ type ArchiveServiceServer interface {
 	// needs the verb audit.
 	VerifyArchive(context.Context, *VerifyArchiveRequest) (*VerifyArchiveResponse, error)
 	// ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
-	// deletes after the grace period. The call refuses a timeline that a policy would archive again. It needs the verb
-	// admin.
+	// deletes after the grace period. The call fails with INVALID_ARGUMENT if a run of the page belongs to a timeline
+	// whose policy has archive_after, so remove that field from the policy first. It needs the verb admin.
 	ThawArchive(context.Context, *ThawArchiveRequest) (*ThawArchiveResponse, error)
 	// CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
 	// garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
-	// or after a second. Repeat it with the same collection_id until the response has done. It needs the verb admin.
+	// or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb admin.
 	CollectArchive(context.Context, *CollectArchiveRequest) (*CollectArchiveResponse, error)
 	// ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
 	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.

@@ -441,21 +441,22 @@ func (x *SnapshotTransfer) GetBytesPerSecond() uint64 {
 	return 0
 }
 
-// Job describes one kind of background work of the leader. Each new leader starts the counts again from 0.
+// Job describes one kind of background work of the leader.
 type Job struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// name identifies the job, such as expiry or retention; see docs/operate/monitoring.md.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// backlog is the number of items that are due. It is 0 if the job has nothing to do.
 	Backlog uint64 `protobuf:"varint,2,opt,name=backlog,proto3" json:"backlog,omitempty"`
-	// backlog_is_lower_bound is true if more items may be due than backlog says.
+	// backlog_is_lower_bound is true if more items may be due than `backlog` says.
 	BacklogIsLowerBound bool `protobuf:"varint,3,opt,name=backlog_is_lower_bound,json=backlogIsLowerBound,proto3" json:"backlog_is_lower_bound,omitempty"`
-	// oldest_due_age is how long the oldest item of the backlog has been due. It is absent if backlog is 0.
+	// oldest_due_age is how long the oldest item of the backlog has been due. It is absent if `backlog` is 0.
 	OldestDueAge *durationpb.Duration `protobuf:"bytes,4,opt,name=oldest_due_age,json=oldestDueAge,proto3" json:"oldest_due_age,omitempty"`
-	// last_success_at is when the job last ran while no part of it was failing. It is absent if that has not happened on
-	// this leader.
+	// last_success_at is when the job last ran while no part of it was failing. It is absent if that has not happened
+	// since the node became the leader.
 	LastSuccessAt *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=last_success_at,json=lastSuccessAt,proto3" json:"last_success_at,omitempty"`
-	// failures is the number of the job's steps and items that have failed on this leader.
+	// failures is the number of the job's steps and items that have failed on the leader's node since that node started,
+	// including its earlier terms as leader.
 	Failures uint64 `protobuf:"varint,6,opt,name=failures,proto3" json:"failures,omitempty"`
 	// failing_for is how long the job has been failing. It is absent if the job is not failing.
 	FailingFor *durationpb.Duration `protobuf:"bytes,7,opt,name=failing_for,json=failingFor,proto3" json:"failing_for,omitempty"`
@@ -567,7 +568,7 @@ type StatusRequest struct {
 	// busiest asks for the cluster's busiest timelines and callers: this many by reads, this many by writes, and this
 	// many by time. It is at most 500, and needs the verb audit. If it is 0, the response has no load figures.
 	Busiest uint32 `protobuf:"varint,1,opt,name=busiest,proto3" json:"busiest,omitempty"`
-	// busiest_of_node limits the response to node_id and the load of the answering node. It needs a busiest above 0. If
+	// busiest_of_node limits the response to node_id and the load of the answering node. It needs a `busiest` above 0. If
 	// it is false, the response has the full status, and any load figures cover all members.
 	BusiestOfNode bool `protobuf:"varint,2,opt,name=busiest_of_node,json=busiestOfNode,proto3" json:"busiest_of_node,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -664,8 +665,8 @@ type StatusResponse struct {
 	// cluster_id is the UUID of the node's cluster. A restored cluster has a new one. The field is empty if the node
 	// belongs to no cluster, or if the cluster has no id yet.
 	ClusterId string `protobuf:"bytes,19,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
-	// epoch starts at 1, and rises each time that the cluster is recovered from one surviving node. It is 0 if the node
-	// has no data.
+	// epoch starts at 1, and rises each time that the cluster is recovered from one surviving node, or a standby is
+	// promoted. It is 0 if the node has no data.
 	Epoch uint32 `protobuf:"varint,20,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// parent names the cluster and the log index from whose backup this cluster was restored. It is absent if the cluster
 	// was not restored.
@@ -685,8 +686,8 @@ type StatusResponse struct {
 	// jobs describes the leader's background work. A follower asks the leader for it. The list is empty if the node
 	// cannot get it, and jobs_unknown_reason then says why.
 	Jobs []*Job `protobuf:"bytes,26,rep,name=jobs,proto3" json:"jobs,omitempty"`
-	// jobs_unknown_reason says why jobs is empty, for example because the leader does not answer. It is empty if the jobs
-	// are known.
+	// jobs_unknown_reason says why `jobs` is empty, for example because the leader does not answer. It is empty if the
+	// jobs are known.
 	JobsUnknownReason string `protobuf:"bytes,27,opt,name=jobs_unknown_reason,json=jobsUnknownReason,proto3" json:"jobs_unknown_reason,omitempty"`
 	// standby is true if the node is a standby: a non-voter at another site that serves no clients.
 	Standby bool `protobuf:"varint,28,opt,name=standby,proto3" json:"standby,omitempty"`
@@ -705,7 +706,7 @@ type StatusResponse struct {
 	// restore_point is when the newest backup that was reported as stored began. That backup has every write that was
 	// acknowledged before this time. The field is absent if no backup was reported as stored.
 	RestorePoint *timestamppb.Timestamp `protobuf:"bytes,33,opt,name=restore_point,json=restorePoint,proto3" json:"restore_point,omitempty"`
-	// busiest holds the load of the last minute. It is absent unless the request sets busiest.
+	// busiest holds the load of the last minute. It is absent unless the request sets `busiest`.
 	Busiest       *Busiest `protobuf:"bytes,34,opt,name=busiest,proto3" json:"busiest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -981,8 +982,8 @@ func (x *StatusResponse) GetBusiest() *Busiest {
 
 // Busiest describes the load of the calls that have ended in the last 60 to 70 seconds. A forwarded call counts once.
 //
-// The figures for single names are estimates. Among hundreds of names, the figures of a quiet one can be too low. Above
-// 5,000 items a second, a node samples the timelines of large calls.
+// The figures for single names are estimates. Among hundreds of names, the figures of a quiet one can be too low. After
+// 50,000 items within 10 seconds, a node samples the timelines of calls with 16 or more items.
 type Busiest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timelines lists the timelines that are among the busiest by reads, by writes or by time. It is sorted by time, the
@@ -1061,7 +1062,7 @@ func (x *Busiest) GetMissing() []*MissingLoad {
 type Load struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// name is the id of the timeline, or the name of the caller. A caller is a principal, or a network if it has not
-	// signed in. The field is empty in Busiest.total.
+	// signed in. The field is empty in `Busiest.total`.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// reads is the number of reads. Each item of a call counts once, such as each timeline of a Sync. A subscription of a
 	// Tail counts as one read, however much it delivers.
@@ -1876,8 +1877,8 @@ type LogPlace struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// cluster_id is the UUID of the cluster. It is empty for a cluster that has no id yet.
 	ClusterId string `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
-	// epoch is the cluster's epoch, which starts at 1 and rises with each recovery from one surviving node. It is 0 if
-	// cluster_id is empty.
+	// epoch is the cluster's epoch, which starts at 1 and rises with each recovery from one surviving node, or promotion
+	// of a standby. It is 0 if cluster_id is empty.
 	Epoch uint32 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// index is the index of the log entry.
 	Index         uint64 `protobuf:"varint,3,opt,name=index,proto3" json:"index,omitempty"`
@@ -2465,7 +2466,7 @@ func (x *DrainRequest) GetResume() bool {
 type DrainResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// streams is the number of streams that the node has ended: tails, change feeds, and streams that it was forwarding
-	// to the leader. It is 0 with resume.
+	// to the leader. It is 0 with `resume`.
 	Streams       uint32 `protobuf:"varint,1,opt,name=streams,proto3" json:"streams,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2893,20 +2894,20 @@ func (x *AuditPart) GetMaxRecords() uint32 {
 
 type AuditResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// records is the number of records in the part. It is 0 for steps other than part.
+	// records is the number of records in the part. It is 0 for steps other than `part`.
 	Records uint64 `protobuf:"varint,1,opt,name=records,proto3" json:"records,omitempty"`
-	// bytes is the total size of the part's records in bytes. It is 0 for steps other than part.
+	// bytes is the total size of the part's records in bytes. It is 0 for steps other than `part`.
 	Bytes uint64 `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	// digest is a SHA-256 over the part's records. It is empty for steps other than part.
+	// digest is a SHA-256 over the part's records. It is empty for steps other than `part`.
 	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
 	// last_key is the key of the part's last record, and the after_key for the next part. It is empty for steps other
-	// than part.
+	// than `part`.
 	LastKey []byte `protobuf:"bytes,4,opt,name=last_key,json=lastKey,proto3" json:"last_key,omitempty"`
-	// last_is says in words what the part's last record is. It is empty for steps other than part.
+	// last_is says in words what the part's last record is. It is empty for steps other than `part`.
 	LastIs string `protobuf:"bytes,5,opt,name=last_is,json=lastIs,proto3" json:"last_is,omitempty"`
-	// more is true if further records follow the part. It is false for steps other than part.
+	// more is true if further records follow the part. It is false for steps other than `part`.
 	More bool `protobuf:"varint,6,opt,name=more,proto3" json:"more,omitempty"`
-	// applied_index is the index of the last log entry that the answering node has applied. For the step advance, that
+	// applied_index is the index of the last log entry that the answering node has applied. For the step `advance`, that
 	// node is the leader.
 	AppliedIndex  uint64 `protobuf:"varint,7,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -3086,7 +3087,7 @@ type EraseRequest_Advance struct {
 }
 
 type EraseRequest_Before struct {
-	// before is the log index that the step begin has returned. The node purges the text that was removed before that
+	// before is the log index that the step `begin` has returned. The node purges the text that was removed before that
 	// index, and its log up to that index. The call returns when the node is done, or after a second while the work
 	// continues.
 	Before uint64 `protobuf:"varint,3,opt,name=before,proto3,oneof"`
@@ -3100,16 +3101,16 @@ func (*EraseRequest_Before) isEraseRequest_Step() {}
 
 type EraseResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// index is a log index at or after the entry that begin or advance has added. It is 0 for the step before.
+	// index is a log index at or after the entry that `begin` or `advance` has added. It is 0 for the step `before`.
 	Index uint64 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`
-	// done is true if no file of the node has the removed text any longer. While it is false, repeat the step before. It
-	// is always false for begin and advance.
+	// done is true if no file of the node has the removed text any longer. While it is false, repeat the step `before`.
+	// It is always false for `begin` and `advance`.
 	Done bool `protobuf:"varint,2,opt,name=done,proto3" json:"done,omitempty"`
-	// done_bytes is the number of bytes of the store's tables that the node has searched so far. It is 0 for begin and
-	// advance.
+	// done_bytes is the number of bytes of the store's tables that the running purge has searched so far. It is 0 if the
+	// node is not searching tables, which includes the response with `done`, and for the steps `begin` and `advance`.
 	DoneBytes uint64 `protobuf:"varint,3,opt,name=done_bytes,json=doneBytes,proto3" json:"done_bytes,omitempty"`
-	// total_bytes is the number of bytes of the store's tables that the node has to search. It is 0 for begin and
-	// advance.
+	// total_bytes is the number of bytes of the store's tables that the running purge has to search. It is 0 if the node
+	// is not searching tables, which includes the response with `done`, and for the steps `begin` and `advance`.
 	TotalBytes uint64 `protobuf:"varint,4,opt,name=total_bytes,json=totalBytes,proto3" json:"total_bytes,omitempty"`
 	// waits says what keeps the node from finishing. It is empty while the node makes progress, and when it is done.
 	Waits         string `protobuf:"bytes,5,opt,name=waits,proto3" json:"waits,omitempty"`

@@ -45,7 +45,7 @@ const (
 // leadership, because a follower forwards it to the leader.
 type ClusterServiceClient interface {
 	// Status returns the state of the answering node, and what that node knows about the cluster. It answers even if the
-	// node cannot serve other calls. It needs no grant, unless the request sets busiest.
+	// node cannot serve other calls. It needs no grant, unless the request sets `busiest`.
 	Status(ctx context.Context, in *StatusRequest, opts ...grpc.CallOption) (*StatusResponse, error)
 	// AddMember adds a node as a non-voter, which then catches up with the log. Adding a member again with the same
 	// address succeeds. The call fails with MEMBER_EXISTS if another member has the id or the address. It needs the verb
@@ -78,16 +78,16 @@ type ClusterServiceClient interface {
 	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
 	// Audit and "tidemark audit --state" perform all steps.
 	//
-	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (arm). It
-	// then moves the log past the index (advance), compares the digests of the pinned states (part), and releases the
-	// states (end). The step advance is forwarded to the leader. The other steps apply to the answering node.
+	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (`arm`). It
+	// then moves the log past the index (`advance`), compares the digests of the pinned states (`part`), and releases the
+	// states (`end`). The step `advance` is forwarded to the leader. The other steps apply to the answering node.
 	Audit(ctx context.Context, in *AuditRequest, opts ...grpc.CallOption) (*AuditResponse, error)
 	// Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
 	// usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
 	//
-	// The caller gets a log index (begin), waits until the members have applied it, and adds a further log entry
-	// (advance). It then calls each member until that member is done (before). The steps begin and advance are forwarded
-	// to the leader. The step before applies to the answering node.
+	// The caller gets a log index (`begin`), waits until the members have applied it, and adds a further log entry
+	// (`advance`). It then calls each member until that member is done (`before`). The steps `begin` and `advance` are
+	// forwarded to the leader. The step `before` applies to the answering node.
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseResponse, error)
 	// ListUserErasures returns one page of the erasures of users that are still running, the oldest first. It is
 	// linearizable. It needs the verb audit, because it names the users.
@@ -270,7 +270,7 @@ func (c *clusterServiceClient) ReportDeadlines(ctx context.Context, in *ReportDe
 // leadership, because a follower forwards it to the leader.
 type ClusterServiceServer interface {
 	// Status returns the state of the answering node, and what that node knows about the cluster. It answers even if the
-	// node cannot serve other calls. It needs no grant, unless the request sets busiest.
+	// node cannot serve other calls. It needs no grant, unless the request sets `busiest`.
 	Status(context.Context, *StatusRequest) (*StatusResponse, error)
 	// AddMember adds a node as a non-voter, which then catches up with the log. Adding a member again with the same
 	// address succeeds. The call fails with MEMBER_EXISTS if another member has the id or the address. It needs the verb
@@ -303,16 +303,16 @@ type ClusterServiceServer interface {
 	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
 	// Audit and "tidemark audit --state" perform all steps.
 	//
-	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (arm). It
-	// then moves the log past the index (advance), compares the digests of the pinned states (part), and releases the
-	// states (end). The step advance is forwarded to the leader. The other steps apply to the answering node.
+	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (`arm`). It
+	// then moves the log past the index (`advance`), compares the digests of the pinned states (`part`), and releases the
+	// states (`end`). The step `advance` is forwarded to the leader. The other steps apply to the answering node.
 	Audit(context.Context, *AuditRequest) (*AuditResponse, error)
 	// Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
 	// usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
 	//
-	// The caller gets a log index (begin), waits until the members have applied it, and adds a further log entry
-	// (advance). It then calls each member until that member is done (before). The steps begin and advance are forwarded
-	// to the leader. The step before applies to the answering node.
+	// The caller gets a log index (`begin`), waits until the members have applied it, and adds a further log entry
+	// (`advance`). It then calls each member until that member is done (`before`). The steps `begin` and `advance` are
+	// forwarded to the leader. The step `before` applies to the answering node.
 	Erase(context.Context, *EraseRequest) (*EraseResponse, error)
 	// ListUserErasures returns one page of the erasures of users that are still running, the oldest first. It is
 	// linearizable. It needs the verb audit, because it names the users.

@@ -23,8 +23,8 @@ const (
 )
 
 // DeviceFrame is a request from a device to a gateway; see docs/reference/gateway.md. The gateway handles requests in
-// order, and gives each one answer. An ack may wait 30 ms to be batched with those of other devices. Later acks,
-// appends and signals begin meanwhile, and are answered after it.
+// order, and gives each one answer. An ack may wait 30 ms to be batched with other writes, and longer while many
+// devices acknowledge at once. Later acks, appends and signals begin meanwhile, and are answered after it.
 //
 // At most 32 requests, with 1 MiB together, may be unanswered. More end the session. In version 2 of the protocol,
 // which adds the extensions, the limit is 64 requests. Reports, and in version 2 signals with the id 0, get no answer
@@ -34,8 +34,9 @@ type DeviceFrame struct {
 	// id is a number that the device chooses, and that the gateway returns with the answer. A request that expects an
 	// answer should not use 0, because the gateway's own frames have that id.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// In version 1, a frame that sets none of them is answered by a problem. In version 2, such a frame is answered by
-	// done once all earlier reports are confirmed. It gets no answer if its id is 0 and it has frames, report or history.
+	// In version 1, a frame that sets none of them is answered by a `problem`. In version 2, such a frame is answered by
+	// `done` once all earlier reports are confirmed. It gets no answer if its id is 0 and it has `frames`, `report` or
+	// `history`.
 	//
 	// Types that are valid to be assigned to Request:
 	//
@@ -66,17 +67,17 @@ type DeviceFrame struct {
 	//	*DeviceFrame_Search
 	//	*DeviceFrame_Checkpoint
 	Request isDeviceFrame_Request `protobuf_oneof:"request"`
-	// accept_withheld lets the answer to a sync or a read contain withheld messages, which have expired and come without
-	// their content. If it is false, such a request fails with WITHHELD. Set it only after that failure, because it makes
-	// the request more costly for the gateway.
+	// accept_withheld lets the answer to a `sync` or a `read` contain withheld messages, which have expired and come
+	// without their content. If it is false, such a request fails with `WITHHELD`. Set it only after that failure,
+	// because it makes the request more costly for the gateway.
 	AcceptWithheld bool `protobuf:"varint,33,opt,name=accept_withheld,json=acceptWithheld,proto3" json:"accept_withheld,omitempty"`
 	// frames holds up to 64 further requests of the same user action, each with its own id. They follow this frame's
-	// request, and must not have frames, report or history themselves. Consecutive reads, subscribes and opens among them
-	// share one read at one node. The field is optional, and needs version 2.
+	// request, and must not have `frames`, `report` or `history` themselves. Up to 16 consecutive reads, subscribes and
+	// opens share one read at one node. The field is optional, and needs version 2.
 	Frames []*DeviceFrame `protobuf:"bytes,35,rep,name=frames,proto3" json:"frames,omitempty"`
 	// report raises the device's delivered marks and its user's read marks, before the frame's requests are handled. The
-	// gateway confirms it by GatewayFrame.confirmed, not by an answer. The field is optional, needs version 2, and must
-	// not be in the same frame as a hello.
+	// gateway confirms it by `GatewayFrame.confirmed`, not by an answer. The field is optional, needs version 2, and must
+	// not be in the same frame as a `hello`.
 	Report *Report `protobuf:"bytes,36,opt,name=report,proto3" json:"report,omitempty"`
 	// history binds the session to a cluster id and an epoch from an earlier answer. From this frame on, appends and
 	// reports fail with HISTORY_CHANGED if the cluster has another history, as after a restore. If a sync_dialogs in this
@@ -87,7 +88,7 @@ type DeviceFrame struct {
 	// NOT_ATTEMPTED unless the earlier one was applied or permanently refused. The field needs version 2. If it is 0, the
 	// append is attempted whatever happened to earlier ones.
 	After uint64 `protobuf:"varint,38,opt,name=after,proto3" json:"after,omitempty"`
-	// accept_echo lets the answer to this frame's append carry an echo in place of a separate copy of the message. The
+	// accept_echo lets the answer to this frame's append carry an `echo` in place of a separate copy of the message. The
 	// append must have the attribute tidemark.salt. The answer may then wait 100 ms for the echo, and later answers may
 	// overtake it. The field needs version 2. If it is false, the device receives its own message like any other.
 	AcceptEcho bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
@@ -430,62 +431,62 @@ type isDeviceFrame_Request interface {
 }
 
 type DeviceFrame_Hello struct {
-	// hello signs the device in, and must be the first request of a session. The answer is welcome. Until that arrives,
-	// a frame may have at most 64 KiB.
+	// hello signs the device in, and must be the first request of a session. The answer is `welcome`. Until that
+	// arrives, a frame may have at most 64 KiB.
 	Hello *Hello `protobuf:"bytes,2,opt,name=hello,proto3,oneof"`
 }
 
 type DeviceFrame_Ping struct {
-	// ping keeps the session alive. The answer is pong, which does not wait for the answers to earlier requests. The
+	// ping keeps the session alive. The answer is `pong`, which does not wait for the answers to earlier requests. The
 	// gateway drops the pong while the device is behind in reading.
 	Ping *Ping `protobuf:"bytes,3,opt,name=ping,proto3,oneof"`
 }
 
 type DeviceFrame_Renew struct {
-	// renew is a new token of the same user, which replaces the session's token. The answer is welcome. If the request
-	// fails, the old token stays in use.
+	// renew is a new token of the same user, which replaces the session's token. The answer is `welcome`. If the
+	// request fails, the old token stays in use.
 	Renew string `protobuf:"bytes,4,opt,name=renew,proto3,oneof"`
 }
 
 type DeviceFrame_Subscribe struct {
-	// subscribe starts subscriptions to timelines. The answer is done.
+	// subscribe starts subscriptions to timelines. The answer is `done`.
 	Subscribe *Subscribe `protobuf:"bytes,5,opt,name=subscribe,proto3,oneof"`
 }
 
 type DeviceFrame_Unsubscribe struct {
-	// unsubscribe is the id of a timeline whose subscription ends. The answer is done, and no frame of that
+	// unsubscribe is the id of a timeline whose subscription ends. The answer is `done`, and no frame of that
 	// subscription follows it.
 	Unsubscribe string `protobuf:"bytes,6,opt,name=unsubscribe,proto3,oneof"`
 }
 
 type DeviceFrame_Append struct {
-	// append calls Append with the device's token. The answer is append.
+	// append calls Append with the device's token. The answer is `append`.
 	Append *AppendRequest `protobuf:"bytes,7,opt,name=append,proto3,oneof"`
 }
 
 type DeviceFrame_Ack struct {
-	// ack calls Ack with the device's token. The answer is ack.
+	// ack calls Ack with the device's token. The answer is `ack`.
 	Ack *AckRequest `protobuf:"bytes,8,opt,name=ack,proto3,oneof"`
 }
 
 type DeviceFrame_Sync struct {
-	// sync calls Sync with the device's token. The answer is sync, with at most 256 KiB or a single message.
+	// sync calls Sync with the device's token. The answer is `sync`, with at most 256 KiB or a single message.
 	Sync *SyncRequest `protobuf:"bytes,9,opt,name=sync,proto3,oneof"`
 }
 
 type DeviceFrame_Revise struct {
-	// revise calls Revise with the device's token. The answer is revise. An edit always replaces the whole content, as
-	// if replace were set, so the device must merge changes itself.
+	// revise calls Revise with the device's token. The answer is `revise`. An edit always replaces the whole content,
+	// as if `replace` were set, so the device must merge changes itself.
 	Revise *ReviseRequest `protobuf:"bytes,10,opt,name=revise,proto3,oneof"`
 }
 
 type DeviceFrame_Read struct {
-	// read calls Read with the device's token. The answer is read, with at most 256 KiB or a single message.
+	// read calls Read with the device's token. The answer is `read`, with at most 256 KiB or a single message.
 	Read *ReadRequest `protobuf:"bytes,11,opt,name=read,proto3,oneof"`
 }
 
 type DeviceFrame_Verify struct {
-	// verify calls Verify with the device's token. The answer is verify.
+	// verify calls Verify with the device's token. The answer is `verify`.
 	Verify *VerifyRequest `protobuf:"bytes,12,opt,name=verify,proto3,oneof"`
 }
 
@@ -495,14 +496,14 @@ type DeviceFrame_ListCursors struct {
 }
 
 type DeviceFrame_Signal struct {
-	// signal calls Signal with the device's token. The answer is signalled. In version 2, a signal with the id 0 gets
+	// signal calls Signal with the device's token. The answer is `signalled`. In version 2, a signal with the id 0 gets
 	// no answer.
 	Signal *SignalRequest `protobuf:"bytes,14,opt,name=signal,proto3,oneof"`
 }
 
 type DeviceFrame_Watch struct {
 	// watch replaces the set of users and timelines whose presence and receipts the session receives. The answer is
-	// done.
+	// `done`.
 	Watch *Watch `protobuf:"bytes,15,opt,name=watch,proto3,oneof"`
 }
 
@@ -540,7 +541,7 @@ type DeviceFrame_CountTags struct {
 }
 
 type DeviceFrame_Open struct {
-	// open subscribes to a conversation that is on the device's screen. The answer is opened. The field needs version
+	// open subscribes to a conversation that is on the device's screen. The answer is `opened`. The field needs version
 	// 2.
 	Open *Open `protobuf:"bytes,34,opt,name=open,proto3,oneof"`
 }
@@ -562,14 +563,14 @@ type DeviceFrame_ListBlocks struct {
 }
 
 type DeviceFrame_Search struct {
-	// search calls Search with the device's token, and fails unless Welcome.searches is true. The answer is search.
+	// search calls Search with the device's token, and fails unless `Welcome.searches` is true. The answer is `search`.
 	// Later requests do not wait for a search, and may be answered first.
 	Search *SearchRequest `protobuf:"bytes,43,opt,name=search,proto3,oneof"`
 }
 
 type DeviceFrame_Checkpoint struct {
-	// checkpoint returns the number of a GatewayFrame.checkpoint that the device has read, which lets the gateway send
-	// more backlog. Send it at once, in a frame with the id 0. It gets no answer, and needs version 2.
+	// checkpoint returns the number of a `GatewayFrame.checkpoint` that the device has read, which lets the gateway
+	// send more backlog. Send it at once, in a frame with the id 0. It gets no answer, and needs version 2.
 	Checkpoint uint64 `protobuf:"varint,47,opt,name=checkpoint,proto3,oneof"`
 }
 
@@ -629,10 +630,10 @@ func (*DeviceFrame_Checkpoint) isDeviceFrame_Request() {}
 // conversation's receipts, and leaves out the messages that the session receives through the user's inbox.
 //
 // A session has at most 32 open conversations. A refusal arrives as a frame "ended". That frame closes the
-// conversation, and so does an unsubscribe or a subscribe for the same timeline.
+// conversation, and so does an `unsubscribe` or a `subscribe` for the same timeline.
 type Open struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// follow names the conversation, and where its messages begin. It is required, and must not set background.
+	// follow names the conversation, and where its messages begin. It is required, and must not set `background`.
 	Follow *Follow `protobuf:"bytes,1,opt,name=follow,proto3" json:"follow,omitempty"`
 	// close lists up to 32 timelines to unsubscribe from first. They are closed even if the cluster then fails to answer.
 	// If the list is empty, all other subscriptions stay.
@@ -688,13 +689,13 @@ func (x *Open) GetClose() []string {
 // Opened is the answer to an Open. It has the conversation's current cursors, or counts in place of them.
 type Opened struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// marks holds up to 400 cursors that the user may see, without timeline and log_index. It is empty if receipt_counts
-	// is present, if the conversation does not exist yet, or if the open was refused.
+	// marks holds up to 400 cursors that the user may see, without `timeline` and log_index. It is empty if
+	// receipt_counts is present, if the conversation does not exist yet, or if the open was refused.
 	Marks []*Receipt `protobuf:"bytes,1,rep,name=marks,proto3" json:"marks,omitempty"`
 	// next_page_token is the page_token with which list_cursors returns the remaining cursors. It is empty if there are
 	// no more.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
-	// receipt_counts replaces marks in a large conversation. It is absent in a small one.
+	// receipt_counts replaces `marks` in a large conversation. It is absent in a small one.
 	ReceiptCounts *ReceiptCounts `protobuf:"bytes,3,opt,name=receipt_counts,json=receiptCounts,proto3" json:"receipt_counts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -752,11 +753,11 @@ func (x *Opened) GetReceiptCounts() *ReceiptCounts {
 }
 
 // Report tells the gateway what a device has stored, and what its user has read. The device must keep each mark until
-// GatewayFrame.confirmed covers its report.
+// `GatewayFrame.confirmed` covers its report.
 type Report struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// number identifies the report in GatewayFrame.confirmed and ReportFailed. It counts the reports of a connection from
-	// 1. A number that is not above the previous one ends the session.
+	// number identifies the report in `GatewayFrame.confirmed` and ReportFailed. It counts the reports of a connection
+	// from 1. A number that is not above the previous one ends the session.
 	Number uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	// marks holds 1 to 256 marks, each for a different timeline. It is required.
 	Marks         []*Mark `protobuf:"bytes,2,rep,name=marks,proto3" json:"marks,omitempty"`
@@ -813,8 +814,8 @@ type Mark struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timeline is the id of the timeline. It is required.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// stored_seq_id raises the delivered mark of the reader USER#DEVICE to this SeqId. If it is 0, that mark stays as it
-	// is.
+	// stored_seq_id raises the delivered mark of the reader `USER#DEVICE` to this SeqId. If it is 0, that mark stays as
+	// it is.
 	StoredSeqId uint64 `protobuf:"varint,2,opt,name=stored_seq_id,json=storedSeqId,proto3" json:"stored_seq_id,omitempty"`
 	// read_seq_id raises the read mark of the reader USER to this SeqId. If it is 0, it raises nothing.
 	ReadSeqId uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
@@ -961,7 +962,7 @@ func (x *ReportFailed) GetRead() []*TimelineError {
 
 // Echo makes the answer to an append also stand for the frame "messages" that would have delivered the same message, at
 // the same place among the frames. The device builds the message from the content of its request, and from the answer's
-// seq_id, server_time and digest. Such an answer has no position, and is never a duplicate.
+// seq_id, server_time and `digest`. Such an answer has no position, and is never a duplicate.
 type Echo struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// inbox_seq_id is the SeqId of the entry in the user's inbox that refers to the message. If it is 0, the answer
@@ -1260,7 +1261,7 @@ func (*Ping) Descriptor() ([]byte, []int) {
 }
 
 // Subscribe starts subscriptions to timelines. Each subscription that is refused gets a frame "ended", and the request
-// as a whole is still answered by done.
+// as a whole is still answered by `done`.
 type Subscribe struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timelines lists the subscriptions to start. Each replaces any earlier subscription to the same timeline. A session
@@ -1313,15 +1314,16 @@ type Follow struct {
 	// timeline is the id of the timeline, which need not exist yet. It is required.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// after_seq_id is the last SeqId that the device already has. The subscription begins with the next one. If the field
-	// is 0 and newest is false, the subscription begins with the oldest message.
+	// is 0 and `newest` is false, the subscription begins with the oldest message.
 	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
 	// digest is the 16-byte digest of the entry after_seq_id in the device's copy. If the timeline does not have that
-	// entry with that digest, the subscription is refused with DIVERGED. If the field is empty, no digest is compared.
+	// entry with that digest, the subscription is refused with `DIVERGED`. The field requires an after_seq_id above 0. If
+	// it is empty, no digest is compared.
 	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
 	// newest makes the subscription begin after the timeline's last message, whose SeqId the frame caught_up reports. It
 	// must not be combined with after_seq_id. If it is false, after_seq_id sets the start.
 	Newest bool `protobuf:"varint,4,opt,name=newest,proto3" json:"newest,omitempty"`
-	// without_reactions leaves out the entries that are reactions. The message after them then has a gap, and an open
+	// without_reactions leaves out the entries that are reactions. The message after them then has a `gap`, and an open
 	// conversation receives counts in frames "reacted" instead. The field needs version 2, and is not allowed for an
 	// inbox. If it is false, reactions arrive like other messages.
 	WithoutReactions bool `protobuf:"varint,5,opt,name=without_reactions,json=withoutReactions,proto3" json:"without_reactions,omitempty"`
@@ -1414,7 +1416,7 @@ type Reacted struct {
 	// last_seq_id is the SeqId up to which the counts include the reactions, inclusive.
 	LastSeqId uint64 `protobuf:"varint,2,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	// summaries holds the counts of the messages whose reactions have changed. The summaries have no reply counts, and
-	// never set own. The list can be empty if incomplete is true.
+	// never set `own`. The list can be empty if `incomplete` is true.
 	Summaries []*MessageSummary `protobuf:"bytes,3,rep,name=summaries,proto3" json:"summaries,omitempty"`
 	// incomplete is true if the counts of other messages may have changed too. The device should then fetch the counts of
 	// the messages on its screen with count_tags.
@@ -1487,7 +1489,7 @@ type GatewayFrame struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// id is the id of the request that the frame answers. It is 0 in an update.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// A frame that sets none of them only carries other frames, in its field frames.
+	// A frame that sets none of them only carries other frames, in its field `frames`.
 	//
 	// Types that are valid to be assigned to Content:
 	//
@@ -1977,17 +1979,17 @@ type isGatewayFrame_Content interface {
 }
 
 type GatewayFrame_Welcome struct {
-	// welcome answers a hello or a renew.
+	// welcome answers a `hello` or a `renew`.
 	Welcome *Welcome `protobuf:"bytes,2,opt,name=welcome,proto3,oneof"`
 }
 
 type GatewayFrame_Pong struct {
-	// pong answers a ping.
+	// pong answers a `ping`.
 	Pong *Pong `protobuf:"bytes,3,opt,name=pong,proto3,oneof"`
 }
 
 type GatewayFrame_Done struct {
-	// done answers a successful request that has no result, such as subscribe, unsubscribe or watch.
+	// done answers a successful request that has no result, such as `subscribe`, `unsubscribe` or `watch`.
 	Done *Done `protobuf:"bytes,4,opt,name=done,proto3,oneof"`
 }
 
@@ -1997,32 +1999,32 @@ type GatewayFrame_Problem struct {
 }
 
 type GatewayFrame_Append struct {
-	// append answers an append with the response of Append.
+	// append answers an `append` with the response of Append.
 	Append *AppendResponse `protobuf:"bytes,7,opt,name=append,proto3,oneof"`
 }
 
 type GatewayFrame_Ack struct {
-	// ack answers an ack with the response of Ack.
+	// ack answers an `ack` with the response of Ack.
 	Ack *AckResponse `protobuf:"bytes,8,opt,name=ack,proto3,oneof"`
 }
 
 type GatewayFrame_Sync struct {
-	// sync answers a sync with the response of Sync.
+	// sync answers a `sync` with the response of Sync.
 	Sync *SyncResponse `protobuf:"bytes,9,opt,name=sync,proto3,oneof"`
 }
 
 type GatewayFrame_Revise struct {
-	// revise answers a revise with the response of Revise.
+	// revise answers a `revise` with the response of Revise.
 	Revise *ReviseResponse `protobuf:"bytes,10,opt,name=revise,proto3,oneof"`
 }
 
 type GatewayFrame_Read struct {
-	// read answers a read with the response of Read.
+	// read answers a `read` with the response of Read.
 	Read *ReadResponse `protobuf:"bytes,11,opt,name=read,proto3,oneof"`
 }
 
 type GatewayFrame_Verify struct {
-	// verify answers a verify with the response of Verify.
+	// verify answers a `verify` with the response of Verify.
 	Verify *VerifyResponse `protobuf:"bytes,12,opt,name=verify,proto3,oneof"`
 }
 
@@ -2032,7 +2034,7 @@ type GatewayFrame_ListCursors struct {
 }
 
 type GatewayFrame_Signalled struct {
-	// signalled answers a signal with the response of Signal.
+	// signalled answers a `signal` with the response of Signal.
 	Signalled *SignalResponse `protobuf:"bytes,14,opt,name=signalled,proto3,oneof"`
 }
 
@@ -2067,7 +2069,7 @@ type GatewayFrame_CountTags struct {
 }
 
 type GatewayFrame_Opened struct {
-	// opened answers an open.
+	// opened answers an `open`.
 	Opened *Opened `protobuf:"bytes,34,opt,name=opened,proto3,oneof"`
 }
 
@@ -2087,7 +2089,7 @@ type GatewayFrame_ListBlocks struct {
 }
 
 type GatewayFrame_Search struct {
-	// search answers a search with the response of Search.
+	// search answers a `search` with the response of Search.
 	Search *SearchResponse `protobuf:"bytes,43,opt,name=search,proto3,oneof"`
 }
 
@@ -2105,7 +2107,7 @@ type GatewayFrame_CaughtUp struct {
 
 type GatewayFrame_Head struct {
 	// head says that the timeline has messages up to the given SeqId that the gateway did not send. The device reads
-	// too slowly, or a message has expired and is withheld. Fetch the missing messages with sync.
+	// too slowly, or a message has expired and is withheld. Fetch the missing messages with `sync`.
 	Head *TimelineMark `protobuf:"bytes,18,opt,name=head,proto3,oneof"`
 }
 
@@ -2153,7 +2155,7 @@ type GatewayFrame_Receipts struct {
 type GatewayFrame_DialogsChanged struct {
 	// dialogs_changed asks the device to send sync_dialogs again, and arrives only after the session's first
 	// sync_dialogs. It is never lost, but one frame can stand for many changes. The gateway may omit it for a message
-	// that arrives through the inbox, and for the session's own ack or update_dialogs.
+	// that arrives through the inbox, and for the session's own `ack` or update_dialogs.
 	DialogsChanged *DialogsChanged `protobuf:"bytes,31,opt,name=dialogs_changed,json=dialogsChanged,proto3,oneof"`
 }
 
@@ -2171,7 +2173,7 @@ type GatewayFrame_Confirmed struct {
 
 type GatewayFrame_ComingBytes struct {
 	// coming_bytes announces the size of the next frame in bytes, before compression. It arrives only if
-	// Hello.announce_large is set, and never inside frames.
+	// Hello.announce_large is set, and never inside `frames`.
 	ComingBytes uint32 `protobuf:"varint,44,opt,name=coming_bytes,json=comingBytes,proto3,oneof"`
 }
 
@@ -2187,9 +2189,9 @@ type GatewayFrame_ReceiptCounts struct {
 }
 
 type GatewayFrame_Checkpoint struct {
-	// checkpoint is a number that the device must return at once in DeviceFrame.checkpoint, or its backlogs pause. It
+	// checkpoint is a number that the device must return at once in `DeviceFrame.checkpoint`, or its backlogs pause. It
 	// arrives only if the device has asked for credit, the flow control described in docs/reference/gateway.md. It
-	// never arrives inside frames.
+	// never arrives inside `frames`.
 	Checkpoint uint64 `protobuf:"varint,47,opt,name=checkpoint,proto3,oneof"`
 }
 
@@ -2319,7 +2321,7 @@ func (x *Receipts) GetReceipts() []*Receipt {
 	return nil
 }
 
-// Welcome is the answer to a hello or a renew. It says that the device is signed in.
+// Welcome is the answer to a `hello` or a `renew`. It says that the device is signed in.
 type Welcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// user is the name of the session's user.
@@ -2328,7 +2330,7 @@ type Welcome struct {
 	// another frame. The gateway closes a WebSocket that is silent for twice as long.
 	HeartbeatMillis uint32 `protobuf:"varint,2,opt,name=heartbeat_millis,json=heartbeatMillis,proto3" json:"heartbeat_millis,omitempty"`
 	// expires_in_millis is the time in milliseconds until the token expires and the session ends, unless the device sends
-	// renew first. It does not depend on the device's clock. It is absent if the token does not expire.
+	// `renew` first. It does not depend on the device's clock. It is absent if the token does not expire.
 	ExpiresInMillis *uint64 `protobuf:"varint,3,opt,name=expires_in_millis,json=expiresInMillis,proto3,oneof" json:"expires_in_millis,omitempty"`
 	// merges_receipts says that the gateway supports Watch.merge_receipts. It is always true.
 	MergesReceipts bool `protobuf:"varint,4,opt,name=merges_receipts,json=mergesReceipts,proto3" json:"merges_receipts,omitempty"`
@@ -2340,7 +2342,7 @@ type Welcome struct {
 	KnowsWithheld bool `protobuf:"varint,7,opt,name=knows_withheld,json=knowsWithheld,proto3" json:"knows_withheld,omitempty"`
 	// knows_terms says that the gateway supports a message's expiry and thread as fields of their own. It is always true.
 	KnowsTerms bool `protobuf:"varint,8,opt,name=knows_terms,json=knowsTerms,proto3" json:"knows_terms,omitempty"`
-	// searches is true if the gateway has a search server, and therefore accepts the request search.
+	// searches is true if the gateway has a search server, and therefore accepts the request `search`.
 	Searches      bool `protobuf:"varint,9,opt,name=searches,proto3" json:"searches,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2581,7 +2583,7 @@ func (x *DialogsChanged) GetAccess() bool {
 }
 
 // PushRequest is the body of POST /v1/push at a gateway. A push is one append with the caller's rights, or one signal
-// if it is ephemeral. It must name its recipients by timeline, users, devices or broadcast.
+// if it is ephemeral. It must name its recipients by `timeline`, `users`, `devices` or `broadcast`.
 type PushRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// message_id identifies the message in 1 to 255 bytes, and makes a retry idempotent. It is required unless the header
@@ -2596,18 +2598,18 @@ type PushRequest struct {
 	Payload []byte `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
 	// attributes holds pairs of strings that are stored with the message, with at most 4 KiB together. It may be empty.
 	Attributes map[string]string `protobuf:"bytes,5,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// timeline is the id of the timeline that stores the message. Without users and devices, the message also goes to the
-	// inboxes of that timeline's recipient set. If the field is empty, a push to users or devices is stored in the
+	// timeline is the id of the timeline that stores the message. Without `users` and `devices`, the message also goes to
+	// the inboxes of that timeline's recipient set. If the field is empty, a push to users or devices is stored in the
 	// timeline "push".
 	Timeline string `protobuf:"bytes,6,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// users lists the users who receive the message, each in inbox/USER. A name must not contain "/". The list may be
-	// empty, and has at most 1,000 names together with devices.
+	// empty, and has at most 1,000 names together with `devices`.
 	Users []string `protobuf:"bytes,7,rep,name=users,proto3" json:"users,omitempty"`
-	// devices lists the devices that receive the message. Each has the form USER#DEVICE, and receives the message in
-	// inbox/USER/DEVICE. The list may be empty, and has at most 1,000 names together with users.
+	// devices lists the devices that receive the message. Each has the form `USER#DEVICE`, and receives the message in
+	// inbox/USER/DEVICE. The list may be empty, and has at most 1,000 names together with `users`.
 	Devices []string `protobuf:"bytes,8,rep,name=devices,proto3" json:"devices,omitempty"`
 	// broadcast sends the message to the timeline "broadcast", which every session follows if its user may. It must not
-	// be combined with timeline, users or devices. If it is false, one of those three is required.
+	// be combined with `timeline`, `users` or `devices`. If it is false, one of those three is required.
 	Broadcast bool `protobuf:"varint,9,opt,name=broadcast,proto3" json:"broadcast,omitempty"`
 	// ephemeral sends a signal instead of appending a message. The signal is never stored, and reaches only the devices
 	// that currently follow the named inboxes, or else the timeline. It reaches no recipient set, and must have neither a

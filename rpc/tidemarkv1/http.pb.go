@@ -28,13 +28,13 @@ type MessagePage struct {
 	// messages holds the page in rising order of SeqId, whatever the direction of the read. The SeqIds have no gaps
 	// unless the request filters the messages. The list is empty if the page has no matching message.
 	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
-	// first_seq_id is the SeqId of the first item of messages. It is 0 if the page is empty.
+	// first_seq_id is the SeqId of the first item of `messages`. It is 0 if the page is empty.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	// last_seq_id is the SeqId of the last item of messages. It is 0 if the page is empty.
+	// last_seq_id is the SeqId of the last item of `messages`. It is 0 if the page is empty.
 	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	// has_more is true if the read can continue in its direction. The header Link then has the address of the next page.
 	HasMore bool `protobuf:"varint,4,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
-	// previous_digest is the digest of the timeline just before the first item of messages. A client needs it to verify
+	// previous_digest is the digest of the timeline just before the first item of `messages`. A client needs it to verify
 	// the page's digest chain. Do not use it if the page is empty.
 	PreviousDigest []byte `protobuf:"bytes,5,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
 	// summaries has the reactions and reply counts of the page's messages, in the same order. It leaves out messages that
@@ -138,7 +138,7 @@ func (x *MessagePage) GetOlderSeqId() uint64 {
 }
 
 // TimelineMark names one SeqId of a timeline. It is the data of the Server-Sent Events "notice", "caught_up" and
-// "trimmed", and of a gateway's frames head, caught_up and trimmed.
+// "trimmed", and of a gateway's frames `head`, caught_up and `trimmed`.
 type TimelineMark struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timeline is the id of the timeline.

@@ -170,8 +170,8 @@ type SearchRequest struct {
 	Since *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=since,proto3" json:"since,omitempty"`
 	// until is the server time before which a hit must lie, exclusive. If it is absent, there is no upper bound.
 	Until *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=until,proto3" json:"until,omitempty"`
-	// timelines makes the call find timelines by the values of their attributes. It cannot be combined with sender or
-	// type. If it is false, the call finds messages.
+	// timelines makes the call find timelines by the values of their attributes. It cannot be combined with `sender` or
+	// `type`. If it is false, the call finds messages.
 	Timelines bool `protobuf:"varint,9,opt,name=timelines,proto3" json:"timelines,omitempty"`
 	// order says how the hits are sorted. By default, the newest hit comes first.
 	Order SearchOrder `protobuf:"varint,10,opt,name=order,proto3,enum=tidemark.v1.SearchOrder" json:"order,omitempty"`
@@ -180,8 +180,8 @@ type SearchRequest struct {
 	// page_token is the next_page_token of the previous page. Keep the other fields as they were for that page. If it is
 	// empty, the call returns the first page.
 	PageToken string `protobuf:"bytes,12,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	// reader is the user, or USER#DEVICE, for whom the caller searches. In conversations, the search then finds what that
-	// user's own token would find. If the field is empty, the search has the caller's own rights.
+	// reader is the user, or `USER#DEVICE`, for whom the caller searches. In conversations, the search then finds what
+	// that user's own token would find. If the field is empty, the search has the caller's own rights.
 	Reader        string `protobuf:"bytes,13,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

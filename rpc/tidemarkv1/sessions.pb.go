@@ -501,8 +501,8 @@ type GatewayFigures struct {
 	Sessions uint32 `protobuf:"varint,3,opt,name=sessions,proto3" json:"sessions,omitempty"`
 	// slow_sessions is the number of open sessions whose devices currently read too slowly to receive live messages.
 	SlowSessions uint32 `protobuf:"varint,4,opt,name=slow_sessions,json=slowSessions,proto3" json:"slow_sessions,omitempty"`
-	// bucket_seconds holds the inclusive upper bounds of the latency histogram in StageFigures.buckets, in seconds and in
-	// rising order.
+	// bucket_seconds holds the inclusive upper bounds of the latency histogram in `StageFigures.buckets`, in seconds and
+	// in rising order.
 	BucketSeconds []float64 `protobuf:"fixed64,5,rep,packed,name=bucket_seconds,json=bucketSeconds,proto3" json:"bucket_seconds,omitempty"`
 	// stages holds the counts of the delivery stages pushed, delivered and read since the gateway started.
 	Stages        []*StageFigures `protobuf:"bytes,6,rep,name=stages,proto3" json:"stages,omitempty"`
@@ -766,12 +766,12 @@ type AttachRequest struct {
 	// watches lists the changes to the set of timelines whose receipts, and users whose presence, the gateway wants. It
 	// is empty if the set is unchanged.
 	Watches []*WatchChange `protobuf:"bytes,4,rep,name=watches,proto3" json:"watches,omitempty"`
-	// answers holds the gateway's replies to AttachResponse.questions. It is empty if no reply is due.
+	// answers holds the gateway's replies to `AttachResponse.questions`. It is empty if no reply is due.
 	Answers []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
 	// instance is a random number that identifies the gateway's process. The stream replaces any other stream with the
 	// same number, even if that number is 0. Only the first request sets it.
 	Instance uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
-	// lists_follows says that the gateway reports its conversations in follows, and needs other gateways' signals only
+	// lists_follows says that the gateway reports its conversations in `follows`, and needs other gateways' signals only
 	// for those. Only the first request sets it. If it is false, the gateway receives the signals of all conversations.
 	ListsFollows bool `protobuf:"varint,7,opt,name=lists_follows,json=listsFollows,proto3" json:"lists_follows,omitempty"`
 	// follows lists the changes to the set of conversations whose signals the gateway wants. It is empty if the set is
@@ -780,7 +780,7 @@ type AttachRequest struct {
 	// signals holds the signals of the gateway's devices that the gateway has authorized itself, and that the leader
 	// should relay. It is empty if there are none.
 	Signals []*PassedSignal `protobuf:"bytes,9,rep,name=signals,proto3" json:"signals,omitempty"`
-	// keeps_privacy says that the gateway enforces AttachResponse.blocks and AttachResponse.private_receipts. Only the
+	// keeps_privacy says that the gateway enforces `AttachResponse.blocks` and AttachResponse.private_receipts. Only the
 	// first request sets it. If it is false, the leader sends neither, and filters signals and receipts itself as far as
 	// it can.
 	KeepsPrivacy bool `protobuf:"varint,10,opt,name=keeps_privacy,json=keepsPrivacy,proto3" json:"keeps_privacy,omitempty"`
@@ -916,7 +916,7 @@ type PassedSignal struct {
 	// leader drops any other signal.
 	Signal *SignalRequest `protobuf:"bytes,1,opt,name=signal,proto3" json:"signal,omitempty"`
 	// session is the gateway's id of the sending session. If it is not 0, the leader also returns the signal to the
-	// sending gateway in AttachResponse.returned, for that gateway's other sessions.
+	// sending gateway in `AttachResponse.returned`, for that gateway's other sessions.
 	Session       uint64 `protobuf:"varint,2,opt,name=session,proto3" json:"session,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1062,8 +1062,8 @@ func (x *SessionChange) GetUnnamed() bool {
 // WatchChange reports that a gateway begins or ceases to need the receipts, presence or signals of a timeline.
 type WatchChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// timeline is the id of the timeline, and is required. In AttachRequest.watches, presence/USER stands for the
-	// presence of that user, and any other id for the timeline's receipts. In AttachRequest.follows, the id stands for
+	// timeline is the id of the timeline, and is required. In `AttachRequest.watches`, presence/USER stands for the
+	// presence of that user, and any other id for the timeline's receipts. In `AttachRequest.follows`, the id stands for
 	// the conversation's signals.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// ended is true if the gateway no longer needs the timeline, and false if it begins to need it.
@@ -1146,7 +1146,7 @@ type AttachResponse struct {
 	Presence []*Presence `protobuf:"bytes,4,rep,name=presence,proto3" json:"presence,omitempty"`
 	// evictions lists the sessions that the gateway must close. It is empty if there are none.
 	Evictions []*Eviction `protobuf:"bytes,5,rep,name=evictions,proto3" json:"evictions,omitempty"`
-	// questions holds the ListSessions calls that the gateway should answer in AttachRequest.answers. It is empty if
+	// questions holds the ListSessions calls that the gateway should answer in `AttachRequest.answers`. It is empty if
 	// there are none.
 	Questions []*SessionsQuestion `protobuf:"bytes,6,rep,name=questions,proto3" json:"questions,omitempty"`
 	// removals_seq_id is the last SeqId of the timeline "_audit/removals", which records the removals of participants.
@@ -1156,12 +1156,12 @@ type AttachResponse struct {
 	// dialogs names the gateway's users whose dialogs have changed. The leader drops no notice, but may merge the notices
 	// of one user.
 	Dialogs []*DialogNotice `protobuf:"bytes,8,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
-	// all_dialogs is true if the dialogs of any user may have changed without a notice in dialogs.
+	// all_dialogs is true if the dialogs of any user may have changed without a notice in `dialogs`.
 	AllDialogs bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
-	// routes_signals says that the leader relays AttachRequest.signals. It is true in the first response, and false in
+	// routes_signals says that the leader relays `AttachRequest.signals`. It is true in the first response, and false in
 	// later ones.
 	RoutesSignals bool `protobuf:"varint,10,opt,name=routes_signals,json=routesSignals,proto3" json:"routes_signals,omitempty"`
-	// returned holds the gateway's own signals whose session was not 0. The leader drops them if the gateway does not
+	// returned holds the gateway's own signals whose `session` was not 0. The leader drops them if the gateway does not
 	// keep up.
 	Returned []*PassedSignal `protobuf:"bytes,11,rep,name=returned,proto3" json:"returned,omitempty"`
 	// blocks holds the block lists that the gateway needs: for each new session, after each change, and with the presence
@@ -1169,7 +1169,7 @@ type AttachResponse struct {
 	// response. The field is empty without keeps_privacy.
 	Blocks []*UserBlocks `protobuf:"bytes,12,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	// private_receipts holds the receipts that would reveal to other users what a user has deleted only for itself. These
-	// receipts are not in receipts. The field is empty without keeps_privacy.
+	// receipts are not in `receipts`. The field is empty without keeps_privacy.
 	PrivateReceipts []*PrivateReceipt `protobuf:"bytes,13,rep,name=private_receipts,json=privateReceipts,proto3" json:"private_receipts,omitempty"`
 	// restricts_streaming says that the leader enforces AttachRequest.restrict_streaming. It is true in the first
 	// response, and false in later ones.
@@ -1433,9 +1433,9 @@ func (x *PrivateReceipt) GetShown() *Receipt {
 // Receipt reports the state of a reader's cursor after an acknowledgement.
 type Receipt struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// timeline is the id of the cursor's timeline. It is empty in Opened.marks.
+	// timeline is the id of the cursor's timeline. It is empty in `Opened.marks`.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// reader is the owner of the cursor, such as a user or USER#DEVICE.
+	// reader is the owner of the cursor, such as a user or `USER#DEVICE`.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
 	// delivered_seq_id is the SeqId up to which the reader has received the timeline, inclusive. It is 0 if the reader
 	// has acknowledged nothing.
@@ -1447,7 +1447,7 @@ type Receipt struct {
 	// cursor has no floor.
 	FloorSeqId uint64 `protobuf:"varint,5,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
 	// log_index is the log index of the acknowledgement. Of two receipts for the same cursor, the one with the higher
-	// index is the newer. The field is 0 in Opened.marks.
+	// index is the newer. The field is 0 in `Opened.marks`.
 	LogIndex uint64 `protobuf:"varint,6,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	// by_reader is true if the reader's own user has sent the acknowledgement. It is false if another caller has sent it
 	// on the user's behalf, and in a receipt that a gateway has built from a stored cursor.
@@ -1621,11 +1621,11 @@ func (x *DialogNotice) GetPosted() []string {
 	return nil
 }
 
-// Eviction tells a gateway to close a session. If neither replaced nor by_operator is true, the reason is that the user
-// has too many sessions.
+// Eviction tells a gateway to close a session. If neither `replaced` nor by_operator is true, the reason is that the
+// user has too many sessions.
 type Eviction struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// id is the session's id, as the gateway has reported it in SessionChange.id.
+	// id is the session's id, as the gateway has reported it in `SessionChange.id`.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// user is the name of the session's user.
 	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
@@ -1698,9 +1698,9 @@ func (x *Eviction) GetByOperator() bool {
 // SessionsQuestion forwards a call of ListSessions from the leader to a gateway.
 type SessionsQuestion struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// id identifies the question. The gateway returns it in SessionsAnswer.id.
+	// id identifies the question. The gateway returns it in `SessionsAnswer.id`.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// request is the caller's request. Its limit is never 0, because the leader has filled in the default.
+	// request is the caller's request. Its `limit` is never 0, because the leader has filled in the default.
 	Request       *ListSessionsRequest `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -27,7 +27,7 @@ const (
 type Direction int32
 
 const (
-	// DIRECTION_UNSPECIFIED reads backward with before_seq_id or newest, and forward otherwise.
+	// DIRECTION_UNSPECIFIED reads backward with before_seq_id or `newest`, and forward otherwise.
 	Direction_DIRECTION_UNSPECIFIED Direction = 0
 	// DIRECTION_FORWARD reads towards newer messages.
 	Direction_DIRECTION_FORWARD Direction = 1
@@ -200,8 +200,8 @@ const (
 	// timeline's cursors in byte order of the readers.
 	CursorOrder_CURSOR_ORDER_UNSPECIFIED CursorOrder = 0
 	// CURSOR_ORDER_ACTIVITY lists first the timeline with the newest message, as an app's list of conversations does. It
-	// requires reader, and works for up to 100,000 timelines. A timeline that gets a message during the listing moves to
-	// the first page, so later pages miss it.
+	// requires `reader`, and works for up to 100,000 timelines. A timeline that gets a message during the listing moves
+	// to the first page, so later pages miss it.
 	CursorOrder_CURSOR_ORDER_ACTIVITY CursorOrder = 1
 )
 
@@ -366,7 +366,8 @@ type Reach int32
 const (
 	// REACH_UNSPECIFIED is never returned.
 	Reach_REACH_UNSPECIFIED Reach = 0
-	// REACH_NEVER_TOOK_PART means that the user is not a participant, and no removal is on record.
+	// REACH_NEVER_TOOK_PART means that the user is not a participant of the conversation, no removal is on record, and
+	// the message has not reached the user in another way. It never occurs in a timeline that has never had participants.
 	Reach_REACH_NEVER_TOOK_PART Reach = 1
 	// REACH_REMOVED means that the user was removed from the conversation.
 	Reach_REACH_REMOVED Reach = 2
@@ -384,9 +385,10 @@ const (
 	Reach_REACH_NOT_IN_INBOX Reach = 7
 	// REACH_IN_INBOX means that the message was delivered to the user's inbox, but no device has fetched it.
 	Reach_REACH_IN_INBOX Reach = 8
-	// REACH_DELIVERED means that a device of the user has stored the message.
+	// REACH_DELIVERED means that a device of the user has stored the message: a delivered mark has reached it in the
+	// timeline, or in the user's inbox.
 	Reach_REACH_DELIVERED Reach = 9
-	// REACH_READ means that the user has read the message.
+	// REACH_READ means that the user has read the message: a read mark in the timeline has reached it.
 	Reach_REACH_READ Reach = 10
 )
 
@@ -454,9 +456,9 @@ type TimelineOrder int32
 const (
 	// TIMELINE_ORDER_UNSPECIFIED lists the timelines in byte order of their ids.
 	TimelineOrder_TIMELINE_ORDER_UNSPECIFIED TimelineOrder = 0
-	// TIMELINE_ORDER_MESSAGES lists the timelines by Timeline.count, the highest first.
+	// TIMELINE_ORDER_MESSAGES lists the timelines by `Timeline.count`, the highest first.
 	TimelineOrder_TIMELINE_ORDER_MESSAGES TimelineOrder = 1
-	// TIMELINE_ORDER_BYTES lists the timelines by Timeline.bytes, the largest first.
+	// TIMELINE_ORDER_BYTES lists the timelines by `Timeline.bytes`, the largest first.
 	TimelineOrder_TIMELINE_ORDER_BYTES TimelineOrder = 2
 	// TIMELINE_ORDER_ACTIVITY lists the timelines by Timeline.active_at, the latest first. Timelines without that time
 	// come last.
@@ -630,7 +632,7 @@ func (Attention) EnumDescriptor() ([]byte, []int) {
 }
 
 // Message is one entry of a timeline. An entry is an appended message, a revision entry that announces an edit or a
-// redaction (revises is set), or an inbox entry that refers to a message of another timeline (source is set).
+// redaction (`revises` is set), or an inbox entry that refers to a message of another timeline (`source` is set).
 type Message struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timeline is the id of the timeline that holds this entry. For an inbox entry, it is the id of the inbox.
@@ -640,8 +642,8 @@ type Message struct {
 	// message_id is the id that the sender gave the message. A revision entry has the id of the revision, and an inbox
 	// entry has the id of the source message.
 	MessageId string `protobuf:"bytes,3,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// sender is the user, or USER#DEVICE, who sent the message. In a revision entry, it names the author of the revision.
-	// It is empty if the request named no sender.
+	// sender is the user, or `USER#DEVICE`, who sent the message. In a revision entry, it names the author of the
+	// revision. It is empty if the request named no sender.
 	Sender string `protobuf:"bytes,4,opt,name=sender,proto3" json:"sender,omitempty"`
 	// type is the application's name for the kind of payload, as of the newest edit. It is empty if the sender gave none,
 	// or if the content is redacted, withheld or gone.
@@ -661,8 +663,8 @@ type Message struct {
 	// digest is a 16-byte hash of the timeline up to and including this entry. Equal digests mean equal timelines up to
 	// there; see docs/reference/format.md. It is all zeros if the request has without_content.
 	Digest []byte `protobuf:"bytes,10,opt,name=digest,proto3" json:"digest,omitempty"`
-	// source names the message that an inbox entry refers to. The entry shows that message's message_id, sender, type,
-	// payload, attributes and client_time. The field is absent in all other entries.
+	// source names the message that an inbox entry refers to. The entry shows that message's message_id, `sender`,
+	// `type`, `payload`, `attributes` and client_time. The field is absent in all other entries.
 	Source *Source `protobuf:"bytes,11,opt,name=source,proto3" json:"source,omitempty"`
 	// revision describes the newest edit or the redaction of the message. It is absent if the message was never revised.
 	// An inbox entry has the value of its source message.
@@ -676,7 +678,7 @@ type Message struct {
 	Silent bool `protobuf:"varint,14,opt,name=silent,proto3" json:"silent,omitempty"`
 	// withheld is set if the message has expired but the cluster is late in removing it. The type, payload and attributes
 	// are then empty. Only a call with the header "tidemark-accept: withheld" receives such a message. Other calls fail
-	// with WITHHELD or wait; see docs/reference/tags.md.
+	// with `WITHHELD` or wait; see docs/reference/tags.md.
 	Withheld *Withheld `protobuf:"bytes,15,opt,name=withheld,proto3" json:"withheld,omitempty"`
 	// expires_at is the time at which the message disappears. It is absent if the message has no timer. The digest does
 	// not cover this field, and a redaction keeps it. A revision entry or an inbox entry has the value of the message
@@ -860,7 +862,7 @@ type AppendRequest struct {
 	// characters. It is required, and a retry must repeat it. An append that reuses an id for different content fails
 	// with MESSAGE_ID_CONFLICT.
 	MessageId string `protobuf:"bytes,2,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// sender names the user, or USER#DEVICE, who sends the message, in at most 255 bytes. A message is never unread for
+	// sender names the user, or `USER#DEVICE`, who sends the message, in at most 255 bytes. A message is never unread for
 	// its sender's user. Without this field, the message has no sender, which needs the verb append-as; see
 	// docs/reference/access.md.
 	Sender string `protobuf:"bytes,3,opt,name=sender,proto3" json:"sender,omitempty"`
@@ -870,22 +872,23 @@ type AppendRequest struct {
 	// payload is the body of the message: at most 256 KiB of any bytes. It may be empty.
 	Payload []byte `protobuf:"bytes,5,opt,name=payload,proto3" json:"payload,omitempty"`
 	// attributes holds optional key-value pairs, with at most 4 KiB of keys and values together. Keys must not be empty.
-	// The key tidemark.tags holds the message's tags; see docs/reference/tags.md. In a conversation, the cluster adds
-	// tidemark.salt if it is missing and fits: random bytes that keep readers from guessing a redacted text from its
-	// hash.
+	// The key tidemark.tags holds the message's tags, separated by line feeds; see docs/reference/tags.md. In a
+	// conversation, the cluster adds tidemark.salt if it is missing and fits: random bytes that keep readers from
+	// guessing a redacted text from its hash.
 	Attributes map[string]string `protobuf:"bytes,6,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// client_time is the time of sending by the sender's clock, in the years 1678 to 2261. It does not affect the order
 	// of messages, and a retry must repeat it. Without it, the message has no client time.
 	ClientTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=client_time,json=clientTime,proto3" json:"client_time,omitempty"`
 	// expected_last_seq_id makes the append conditional: it fails with SEQUENCE_CONFLICT unless the timeline's last SeqId
-	// has this value. 0 matches a timeline that does not exist or has never had an entry. Without it, the append is
-	// unconditional.
+	// has this value. 0 matches a timeline that does not exist, was deleted or has never had an entry. Without it, the
+	// append is unconditional.
 	ExpectedLastSeqId *uint64 `protobuf:"varint,8,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
 	// fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
-	// goes to the timeline's recipient set. With always_fan_out, or if the call has only a participant's permissions, a
-	// conversation's set gets the message whatever this field says. Otherwise a conversation's set gets the message only
-	// if this field asks for it, and so does a set that has not changed since an upgrade; see docs/operate/upgrade.md. A
-	// retry never delivers again, even if this field or the set has changed.
+	// goes to the timeline's recipient set. A conversation follows its setting always_fan_out instead, which is on by
+	// default: if it is on, the set gets every message, and if it is off, only the messages that set `FanOut.recipients`.
+	// A call with only a participant's permissions always delivers to the set. A set that has not changed since an
+	// upgrade gets only the messages that ask for it; see docs/operate/upgrade.md. A retry never delivers again, even if
+	// this field or the set has changed.
 	FanOut *FanOut `protobuf:"bytes,9,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
 	// advance_sender_cursor also moves the sender's read mark in this timeline to the new message. The sender must then
 	// be a valid reader name, and not empty. Without it, no cursor moves.
@@ -895,7 +898,7 @@ type AppendRequest struct {
 	// expiry of the first append. A reaction never has a timer.
 	TimerSeconds *uint32 `protobuf:"varint,11,opt,name=timer_seconds,json=timerSeconds,proto3,oneof" json:"timer_seconds,omitempty"`
 	// expires_at gives an absolute expiry time, for a message that is sent again after a restore. If the time has passed,
-	// the append fails with REDACTED. It cannot be combined with timer_seconds. Without it, timer_seconds or the
+	// the append fails with `REDACTED`. It cannot be combined with timer_seconds. Without it, timer_seconds or the
 	// timeline's timer decides.
 	ExpiresAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
 	// advance_own_line narrows advance_sender_cursor, which it requires, in a conversation with collapsed threads. A
@@ -1038,7 +1041,7 @@ type AppendResponse struct {
 	// message that has been trimmed.
 	Digest []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
 	// duplicate is true if the request was a retry and changed nothing. The response then has the seq_id, server_time and
-	// digest of the first append, or only its seq_id if the message has been trimmed.
+	// `digest` of the first append, or only its seq_id if the message has been trimmed.
 	Duplicate bool `protobuf:"varint,4,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	// position is an opaque log position. A session read at this position sees this append.
 	Position []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
@@ -1047,7 +1050,7 @@ type AppendResponse struct {
 	// recipients_version is the version of the recipient set that the message was delivered to. It is 0 for a duplicate,
 	// and if no recipient set was used.
 	RecipientsVersion uint64 `protobuf:"varint,7,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
-	// participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+	// participants_version is the version of the conversation, as in `Conversation.version`. It is absent if the timeline
 	// has no participants, and in the results of an atomic batch and of SetParticipants.
 	ParticipantsVersion *uint64 `protobuf:"varint,8,opt,name=participants_version,json=participantsVersion,proto3,oneof" json:"participants_version,omitempty"`
 	unknownFields       protoimpl.UnknownFields
@@ -1180,7 +1183,7 @@ type ReadRequest struct {
 	// exclude_to makes the end exclusive: it leaves out the message of to_message_id, and the messages exactly at to_time
 	// or to_client_time. It does not affect to_seq_id. Without it, those bounds are inclusive.
 	ExcludeTo bool `protobuf:"varint,29,opt,name=exclude_to,json=excludeTo,proto3" json:"exclude_to,omitempty"`
-	// without_redacted leaves out redacted messages, which then do not count against limit. The revision entries of the
+	// without_redacted leaves out redacted messages, which then do not count against `limit`. The revision entries of the
 	// redactions stay, unless the read has or implies messages_only. Without it, a redacted message is returned with
 	// empty content.
 	WithoutRedacted bool `protobuf:"varint,30,opt,name=without_redacted,json=withoutRedacted,proto3" json:"without_redacted,omitempty"`
@@ -1189,24 +1192,25 @@ type ReadRequest struct {
 	// messages_only returns only the messages that a chat screen shows, and leaves out reactions and revision entries. An
 	// edited message has its newest content, a redacted message stays without content, and an expired message stays only
 	// as the root of a thread with replies. It cannot be combined with without_content. Without it, a forward read
-	// returns all kinds of entries. A backward read implies it, unless the read has tags, with_previous_digests or
+	// returns all kinds of entries. A backward read implies it, unless the read has `tags`, with_previous_digests or
 	// without_content.
 	MessagesOnly bool `protobuf:"varint,19,opt,name=messages_only,json=messagesOnly,proto3" json:"messages_only,omitempty"`
-	// sender returns only the entries that this user sent, or that one device sent if it has the form USER#DEVICE. That
+	// sender returns only the entries that this user sent, or that one device sent if it has the form `USER#DEVICE`. That
 	// includes the user's edits and reactions, unless the read has or implies messages_only. Without it, the page has the
 	// entries of all senders.
 	Sender string `protobuf:"bytes,22,opt,name=sender,proto3" json:"sender,omitempty"`
 	// max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first message
 	// that exceeds the limit is still returned.
 	MaxBytes uint32 `protobuf:"varint,7,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
-	// direction says whether the page extends from its start towards newer or older entries. Without it, the read goes
-	// backward with before_seq_id or newest, and forward otherwise.
+	// direction says whether the page extends from its start towards newer or older entries. It must not be forward with
+	// before_seq_id or `newest`. Without it, the read goes backward with before_seq_id or `newest`, and forward
+	// otherwise.
 	Direction Direction `protobuf:"varint,8,opt,name=direction,proto3,enum=tidemark.v1.Direction" json:"direction,omitempty"`
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,9,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// reader names the user, or USER#DEVICE, for whom the caller reads. In a conversation, the call returns only what
+	// reader names the user, or `USER#DEVICE`, for whom the caller reads. In a conversation, the call returns only what
 	// that user's own token would get. The page has nothing before the reader's floor, the mark that hides earlier
-	// entries from that reader. It is required with ack. Without it, the call uses the caller's own permissions, and no
+	// entries from that reader. It is required with `ack`. Without it, the call uses the caller's own permissions, and no
 	// floor applies.
 	Reader string `protobuf:"bytes,10,opt,name=reader,proto3" json:"reader,omitempty"`
 	// ack moves the reader's cursor before the page is read, usually to acknowledge the previous page. If the
@@ -1215,22 +1219,22 @@ type ReadRequest struct {
 	Ack *ReadAck `protobuf:"bytes,11,opt,name=ack,proto3" json:"ack,omitempty"`
 	// without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
 	// zeros. The verb inspect then suffices, unless the request names a reader. It cannot be combined with messages_only,
-	// tags, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
+	// `tags`, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
 	// messages come with their content.
 	WithoutContent bool `protobuf:"varint,12,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// tags returns only the messages that have at least one of these tags; see docs/reference/tags.md. It takes up to 16
 	// tags, and cannot be combined with without_reactions, without_replies or without_content. Without it, the read does
 	// not filter by tag.
 	Tags []string `protobuf:"bytes,13,rep,name=tags,proto3" json:"tags,omitempty"`
-	// without_reactions leaves out the messages that add or remove a reaction. It cannot be combined with tags or
+	// without_reactions leaves out the messages that add or remove a reaction. It cannot be combined with `tags` or
 	// without_content. Without it, the page includes reactions, unless the read has or implies messages_only.
 	WithoutReactions bool `protobuf:"varint,14,opt,name=without_reactions,json=withoutReactions,proto3" json:"without_reactions,omitempty"`
-	// without_replies leaves out the messages that reply in a thread. It cannot be combined with tags or without_content.
-	// Without it, the page includes replies.
+	// without_replies leaves out the messages that reply in a thread. It cannot be combined with `tags` or
+	// without_content. Without it, the page includes replies.
 	WithoutReplies bool `protobuf:"varint,15,opt,name=without_replies,json=withoutReplies,proto3" json:"without_replies,omitempty"`
-	// with_summaries fills summaries in the response with each message's counts of reactions and replies, as seen by the
-	// reader's user, or by the caller if there is no reader. It cannot be combined with without_content. Without it,
-	// summaries is empty.
+	// with_summaries fills `summaries` in the response with each message's counts of reactions and replies, as seen by
+	// the reader's user, or by the caller if there is no reader. It cannot be combined with without_content. Without it,
+	// `summaries` is empty.
 	WithSummaries bool `protobuf:"varint,16,opt,name=with_summaries,json=withSummaries,proto3" json:"with_summaries,omitempty"`
 	// with_previous_digests fills previous_digests in the response, so that a client can verify each message of a
 	// filtered page. It cannot be combined with without_content. Without it, previous_digests is empty.
@@ -1572,7 +1576,8 @@ type isReadRequest_End interface {
 }
 
 type ReadRequest_ToSeqId struct {
-	// to_seq_id ends the read at this SeqId, inclusive. It must be at least 1.
+	// to_seq_id ends the read at this SeqId, inclusive. It must be at least 1, and must not precede the start in the
+	// direction of the read.
 	ToSeqId uint64 `protobuf:"varint,20,opt,name=to_seq_id,json=toSeqId,proto3,oneof"`
 }
 
@@ -1600,14 +1605,14 @@ type ReadResponse struct {
 	// unless the request filters entries. A filtered page does a limited amount of work, so it can be short or even empty
 	// while has_more is true.
 	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
-	// first_seq_id is the SeqId of the first entry in messages, or 0 if the page is empty.
+	// first_seq_id is the SeqId of the first entry in `messages`, or 0 if the page is empty.
 	FirstSeqId uint64 `protobuf:"varint,2,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
-	// last_seq_id is the SeqId of the last entry in messages, or 0 if the page is empty.
+	// last_seq_id is the SeqId of the last entry in `messages`, or 0 if the page is empty.
 	LastSeqId uint64 `protobuf:"varint,3,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	// has_more is true if the read has not reached its end. Request the next page from next_seq_id, or if that is 0, from
 	// the SeqId that follows this page in the direction of the read.
 	HasMore bool `protobuf:"varint,4,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
-	// previous_digest is the timeline's digest just before the first entry in messages. A client verifies the page's
+	// previous_digest is the timeline's digest just before the first entry in `messages`. A client verifies the page's
 	// digests starting from it. It is all zeros with without_content, and can be all zeros in an empty filtered page.
 	PreviousDigest []byte `protobuf:"bytes,5,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
 	// timeline summarizes the timeline at the moment of the read.
@@ -1624,14 +1629,14 @@ type ReadResponse struct {
 	// 0 if the request has no reader, or the reader has no floor.
 	FloorSeqId uint64 `protobuf:"varint,10,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
 	// summaries counts the reactions and replies of the page's messages, up to timeline.last_seq_id and in the order of
-	// messages. A message has no item if it has no reactions, no replies and no thread that the user follows. The list is
-	// empty without with_summaries.
+	// `messages`. A message has no item if it has no reactions, no replies and no thread that the user follows. The list
+	// is empty without with_summaries.
 	Summaries []*MessageSummary `protobuf:"bytes,11,rep,name=summaries,proto3" json:"summaries,omitempty"`
 	// next_seq_id is the from_seq_id of the next page, whose request must name the same direction. It is set if has_more
 	// is true and the read filters entries, as messages_only does, or has around_message_id, with_summaries or
 	// with_previous_digests. Otherwise it is 0, as in a plain forward read.
 	NextSeqId uint64 `protobuf:"varint,12,opt,name=next_seq_id,json=nextSeqId,proto3" json:"next_seq_id,omitempty"`
-	// previous_digests holds, for each entry in messages, the timeline's digest just before that entry. It is empty
+	// previous_digests holds, for each entry in `messages`, the timeline's digest just before that entry. It is empty
 	// without with_previous_digests.
 	PreviousDigests [][]byte `protobuf:"bytes,13,rep,name=previous_digests,json=previousDigests,proto3" json:"previous_digests,omitempty"`
 	// older_seq_id is the from_seq_id of the backward read that returns the preceding page, after a read with
@@ -1771,17 +1776,18 @@ func (x *ReadResponse) GetOlderSeqId() uint64 {
 
 type SyncRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// reader names the user, or USER#DEVICE, for whom the caller syncs. In a conversation, the call returns only what
-	// that user's own token would get. It is required with acks, with from_cursor, and if have is empty. Without it, the
-	// call uses the caller's own permissions, and returns no cursors.
+	// reader names the user, or `USER#DEVICE`, for whom the caller syncs. In a conversation, the call returns only what
+	// that user's own token would get. It is required with `acks`, with from_cursor, and if `have` is empty. Without it,
+	// the call uses the caller's own permissions, and returns no cursors.
 	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
 	// have lists the timelines to sync, and how much of each the client has. It takes up to 10,000 distinct timelines,
 	// which need not exist. Without it, the call syncs each timeline in which the reader has a cursor, from the delivered
 	// mark on, in pages of 10,000 timelines.
 	Have []*SyncPosition `protobuf:"bytes,2,rep,name=have,proto3" json:"have,omitempty"`
 	// acks moves the reader's cursors before anything is read, usually to acknowledge the previous Sync. It takes up to
-	// 1,024 items for distinct timelines. If an item fails, none is applied and the call fails, unless partial_success is
-	// set. If the read fails afterwards, the acknowledgements stand. Without it, no cursor moves.
+	// 1,024 items for distinct timelines. An item fails with `DIVERGED` if the digests in `have` differ from its
+	// timeline. If an item fails, none is applied and the call fails, unless partial_success is set. If the read fails
+	// afterwards, the acknowledgements stand. Without it, no cursor moves.
 	Acks []*AckItem `protobuf:"bytes,3,rep,name=acks,proto3" json:"acks,omitempty"`
 	// max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first message
 	// that exceeds the limit is still returned.
@@ -1791,9 +1797,9 @@ type SyncRequest struct {
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// page_token continues with the reader's next 10,000 timelines: give the next_page_token of the previous response. It
-	// cannot be combined with have. Without it, the call starts with the reader's first timeline.
+	// cannot be combined with `have`. Without it, the call starts with the reader's first timeline.
 	PageToken string `protobuf:"bytes,7,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	// partial_success lets the call continue if some items of acks fail, and reports those in failed_acks. Without it,
+	// partial_success lets the call continue if some items of `acks` fail, and reports those in failed_acks. Without it,
 	// one failed item fails the call.
 	PartialSuccess bool `protobuf:"varint,8,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
 	unknownFields  protoimpl.UnknownFields
@@ -1888,16 +1894,17 @@ func (x *SyncRequest) GetPartialSuccess() bool {
 
 type SyncResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// timelines has an item for each timeline with something new, higher priorities first. Timelines of one priority
-	// share max_bytes equally, and which of them comes first is random. A timeline that ends before the client's
-	// after_seq_id is listed too, last and without messages. Unless that item has diverged, the timeline was deleted or,
-	// in a session or local read, the node may just be behind.
+	// timelines has the timelines with something new, higher priorities first. If has_more is true, some of them can be
+	// missing. Timelines of one priority share max_bytes equally, and which of them comes first is random. A timeline
+	// that ends before the client's after_seq_id is listed too, last and without messages, even if it does not exist.
+	// Unless that item has `diverged`, the timeline was deleted or, in a session or local read, the node may just be
+	// behind.
 	Timelines []*SyncTimeline `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// has_more is true if max_bytes or limit cut the response short. Sync again, starting after the entries received. If
-	// it is false, each requested timeline that is missing from timelines is up to date.
+	// has_more is true if max_bytes or `limit` cut the response short. Sync again, starting after the entries received.
+	// If it is false, each requested timeline that is missing from `timelines` is up to date.
 	HasMore bool `protobuf:"varint,2,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
 	// next_page_token is the opaque page_token for the reader's next 10,000 timelines. It is empty on the last page, and
-	// if the request lists timelines in have.
+	// if the request lists timelines in `have`.
 	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
 	// position is an opaque log position. A session read at this position sees data that is at least as new as this
 	// response.
@@ -1910,11 +1917,10 @@ type SyncResponse struct {
 	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
 	// client has stored may no longer match the cluster's.
 	History *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
-	// failed_acks lists the items of acks that failed, as many as fit into half of max_bytes. Do not retry an item whose
-	// timeline was deleted. An item also fails if the digests in have show that its timeline has diverged. The list is
-	// empty without partial_success.
+	// failed_acks lists the items of `acks` that failed, as many as fit into half of max_bytes. Do not retry an item
+	// whose timeline was deleted. The list is empty without partial_success.
 	FailedAcks []*TimelineError `protobuf:"bytes,8,rep,name=failed_acks,json=failedAcks,proto3" json:"failed_acks,omitempty"`
-	// failed_ack_count is the number of items of acks that failed, including those that did not fit into failed_acks.
+	// failed_ack_count is the number of items of `acks` that failed, including those that did not fit into failed_acks.
 	FailedAckCount uint32 `protobuf:"varint,9,opt,name=failed_ack_count,json=failedAckCount,proto3" json:"failed_ack_count,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -2020,9 +2026,9 @@ type TailRequest struct {
 	// an event with the error, and does not affect the others. Without it, the request adds none.
 	Subscribe []*TailSubscription `protobuf:"bytes,1,rep,name=subscribe,proto3" json:"subscribe,omitempty"`
 	// unsubscribe ends the subscriptions with these tags, at most 1,024 in one request. Each tag gets a last event:
-	// unsubscribed, or an error if no subscription has the tag. Without it, the request ends none.
+	// `unsubscribed`, or an `error` if no subscription has the tag. Without it, the request ends none.
 	Unsubscribe []uint64 `protobuf:"varint,2,rep,packed,name=unsubscribe,proto3" json:"unsubscribe,omitempty"`
-	// credit allows the node to send this many more messages and notices. If the stream's first request has no credit,
+	// credit allows the node to send this many more messages and notices. If the stream's first request has no `credit`,
 	// only the flow control of HTTP/2 limits the stream, and later credit is ignored.
 	Credit        uint64 `protobuf:"varint,3,opt,name=credit,proto3" json:"credit,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2098,8 +2104,8 @@ type TailResponse struct {
 	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
 	// client has stored may no longer match the cluster's.
 	History *History `protobuf:"bytes,5,opt,name=history,proto3" json:"history,omitempty"`
-	// shared holds the messages that TailEvent.entries in this response refer to, each as it appears in its own timeline.
-	// It is empty unless the call has the header "tidemark-accept: shared".
+	// shared holds the messages that `TailEvent.entries` in this response refer to, each as it appears in its own
+	// timeline. It is empty unless the call has the header "tidemark-accept: shared".
 	Shared        []*Message `protobuf:"bytes,6,rep,name=shared,proto3" json:"shared,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2179,19 +2185,21 @@ func (x *TailResponse) GetShared() []*Message {
 
 type AckRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// reader names the owner of the cursors: a user, or USER#DEVICE, in 1 to 255 bytes of UTF-8 without control
-	// characters. It is required, and must not be a former participant. A participant's devices share one read mark and
-	// one floor, which any of them can raise. Only the delivered mark belongs to the device.
+	// reader names the owner of the cursors: a user, or `USER#DEVICE`, in 1 to 255 bytes of UTF-8 without control
+	// characters. It is required. A former participant of a timeline is refused there with PERMISSION_DENIED. A
+	// participant's devices share one read mark and one floor, which any of them can raise. Only the delivered mark
+	// belongs to the device.
 	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
 	// items lists the marks to set, in 1 to 1,024 distinct timelines. Either all items are applied or none, unless
 	// partial_success is set.
 	Items []*AckItem `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
 	// rewind sets each given mark to exactly the given value, even a lower one, for example to mark messages as unread. A
-	// value of 0 clears the mark. A delivered mark below the read mark lowers the read mark too. For a participant's
-	// device, a rewind changes only the delivered mark. Without it, marks only rise.
+	// value of 0 clears the mark. A delivered mark below the read mark lowers the read mark too. Under the name of a
+	// participant's device, `USER#DEVICE`, a rewind changes only the delivered mark: give the user's name to lower the
+	// read mark or the floor. Without it, marks only rise.
 	Rewind bool `protobuf:"varint,3,opt,name=rewind,proto3" json:"rewind,omitempty"`
 	// partial_success applies the valid items even if others fail, for example because their timeline was deleted, and
-	// reports those in failed. Without it, one failed item fails the call.
+	// reports those in `failed`. Without it, one failed item fails the call.
 	PartialSuccess bool `protobuf:"varint,4,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -2257,7 +2265,7 @@ func (x *AckRequest) GetPartialSuccess() bool {
 
 type AckResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// cursors holds the resulting cursors in the order of items, without the items that failed.
+	// cursors holds the resulting cursors in the order of `items`, without the items that failed.
 	Cursors []*Cursor `protobuf:"bytes,1,rep,name=cursors,proto3" json:"cursors,omitempty"`
 	// position is an opaque log position. A session read at this position sees the moved cursors. It can be empty if
 	// every item failed.
@@ -2484,7 +2492,7 @@ func (*Consistency_Session_) isConsistency_Level() {}
 
 func (*Consistency_Local_) isConsistency_Level() {}
 
-// ReadAck moves the cursor of ReadRequest.reader in ReadRequest.timeline. At least one of its fields must be set.
+// ReadAck moves the cursor of `ReadRequest.reader` in `ReadRequest.timeline`. At least one of its fields must be set.
 type ReadAck struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must not
@@ -2562,11 +2570,11 @@ type SyncPosition struct {
 	// that the timeline reaches after_seq_id.
 	Digests []*VerifyPoint `protobuf:"bytes,5,rep,name=digests,proto3" json:"digests,omitempty"`
 	// only restricts the response to up to 64 intervals of SeqIds, in ascending order, for a client that already has the
-	// entries between them. Omitted entries still count against limit and max_bytes, so start the first interval right
+	// entries between them. Omitted entries still count against `limit` and max_bytes, so start the first interval right
 	// after after_seq_id. Without it, no entry is omitted.
 	Only []*SeqInterval `protobuf:"bytes,6,rep,name=only,proto3" json:"only,omitempty"`
 	// catch_up leaves out the entries that a reader does not need after an absence, such as other users' reactions. It
-	// cannot be combined with from_cursor or only. Without it, the response has every entry.
+	// cannot be combined with from_cursor or `only`. Without it, the response has every entry.
 	CatchUp       *CatchUp `protobuf:"bytes,7,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2690,11 +2698,11 @@ type SyncTimeline struct {
 	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// after_seq_id is the SeqId after which the sync started: the request's after_seq_id, or the reader's delivered mark.
 	AfterSeqId uint64 `protobuf:"varint,2,opt,name=after_seq_id,json=afterSeqId,proto3" json:"after_seq_id,omitempty"`
-	// messages holds the new entries in ascending SeqId order. They are contiguous unless the request has only or
+	// messages holds the new entries in ascending SeqId order. They are contiguous unless the request has `only` or
 	// catch_up. The list can be empty if other timelines used up max_bytes.
 	Messages []*Message `protobuf:"bytes,3,rep,name=messages,proto3" json:"messages,omitempty"`
-	// previous_digest is the timeline's digest just before the first entry in messages. It is normally empty if there are
-	// no messages.
+	// previous_digest is the timeline's digest just before the first entry in `messages`. It is normally empty if there
+	// are no messages.
 	PreviousDigest []byte `protobuf:"bytes,4,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
 	// has_more is true if the timeline has further entries that this response does not include.
 	HasMore bool `protobuf:"varint,5,opt,name=has_more,json=hasMore,proto3" json:"has_more,omitempty"`
@@ -2702,7 +2710,7 @@ type SyncTimeline struct {
 	// continues from there. It is 0 if no such entry is gone.
 	TrimmedToSeqId uint64 `protobuf:"varint,6,opt,name=trimmed_to_seq_id,json=trimmedToSeqId,proto3" json:"trimmed_to_seq_id,omitempty"`
 	// cursor is the reader's cursor, with its unread count. It is absent if the request has no reader. Entries before the
-	// cursor's floor_seq_id are hidden, so continue from there even if messages is empty.
+	// cursor's floor_seq_id are hidden, so continue from there even if `messages` is empty.
 	Cursor *Cursor `protobuf:"bytes,7,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// diverged is set if the client has entries that the timeline does not have, as after a restore of older data. The
 	// item then has no messages. Find the last equal entry with Verify, delete the client's entries after it, and sync
@@ -2808,11 +2816,11 @@ func (x *SyncTimeline) GetCaughtUp() *CaughtUp {
 	return nil
 }
 
-// TailSubscription asks for the entries of one timeline. It is refused with DIVERGED if the client's copy does not
-// match: the timeline ends before after_seq_id, or one of the digests differs.
+// TailSubscription asks for the entries of one timeline. It is refused with `DIVERGED` if the client's copy does not
+// match: the timeline ends before after_seq_id, or one of the `digests` differs.
 type TailSubscription struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// tag identifies the subscription in events and in unsubscribe. The client chooses any number, including 0, that no
+	// tag identifies the subscription in events and in `unsubscribe`. The client chooses any number, including 0, that no
 	// other subscription of the stream has.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
 	// timeline is the id of the timeline to follow. It is required, but the timeline need not exist yet.
@@ -2833,7 +2841,7 @@ type TailSubscription struct {
 	// after_seq_id, in ascending SeqId order. The digest at after_seq_id is enough to detect a difference. Without it,
 	// the node checks only that the timeline reaches after_seq_id.
 	Digests []*VerifyPoint `protobuf:"bytes,7,rep,name=digests,proto3" json:"digests,omitempty"`
-	// reader names the user, or USER#DEVICE, for whom the caller follows the timeline. In a conversation, the
+	// reader names the user, or `USER#DEVICE`, for whom the caller follows the timeline. In a conversation, the
 	// subscription gets only what that user's own token would get, and ends when the user is removed. An inbox needs no
 	// reader. Without it, the subscription uses the caller's own permissions.
 	Reader        string `protobuf:"bytes,8,opt,name=reader,proto3" json:"reader,omitempty"`
@@ -2962,7 +2970,7 @@ type TailEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// tag is the tag that the client gave the subscription.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
-	// If none is set, the event has entries instead.
+	// If none is set, the event has `entries` instead.
 	//
 	// Types that are valid to be assigned to Event:
 	//
@@ -2973,8 +2981,8 @@ type TailEvent struct {
 	//	*TailEvent_Error
 	//	*TailEvent_Unsubscribed
 	Event isTailEvent_Event `protobuf_oneof:"event"`
-	// entries replaces messages with references into TailResponse.shared, so that a message for many subscribed inboxes
-	// is sent once. It is absent unless the call has the header "tidemark-accept: shared".
+	// entries replaces `messages` with references into `TailResponse.shared`, so that a message for many subscribed
+	// inboxes is sent once. It is absent unless the call has the header "tidemark-accept: shared".
 	Entries       *TailEntries `protobuf:"bytes,8,opt,name=entries,proto3" json:"entries,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3112,8 +3120,8 @@ type TailEvent_Trimmed struct {
 }
 
 type TailEvent_Error struct {
-	// error reports that the subscription was refused or has ended, for example with DIVERGED if the client's copy does
-	// not match the timeline. The tag can then be reused.
+	// error reports that the subscription was refused or has ended, for example with `DIVERGED` if the client's copy
+	// does not match the timeline. The tag can then be reused.
 	Error *Error `protobuf:"bytes,6,opt,name=error,proto3,oneof"`
 }
 
@@ -3140,10 +3148,12 @@ type TailMessages struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// messages holds the entries in ascending SeqId order.
 	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
-	// previous_digest is the timeline's digest just before the first entry in messages.
+	// previous_digest is the timeline's digest just before the first entry in `messages`.
 	PreviousDigest []byte `protobuf:"bytes,2,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	// crowded is a hint that each of the messages went to more than 32 inboxes. Nobody then waits for this recipient's
-	// delivered mark, so a gateway or device need not acknowledge at once. The hint can be false even for such messages.
+	// crowded is a hint that each of the messages went to more than 32 inboxes. No sender then waits to see this
+	// recipient's delivered mark, so a device may delay its acknowledgement. It should still acknowledge within about 2
+	// seconds, because the mark prevents a push notification. Only a gateway sets this field, and it can be false even
+	// for such messages. A node's Tail gives the hint in `TailEntries.crowded`.
 	Crowded       bool `protobuf:"varint,3,opt,name=crowded,proto3" json:"crowded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3250,7 +3260,7 @@ func (x *TailNotice) GetLastSeqId() uint64 {
 type TailCaughtUp struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// last_seq_id is the timeline's last SeqId on this node. If the timeline does not exist, it is 0, or the last deleted
-	// SeqId after a trimmed event.
+	// SeqId after a `trimmed` event.
 	LastSeqId     uint64 `protobuf:"varint,1,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3377,7 +3387,7 @@ func (*TailUnsubscribed) Descriptor() ([]byte, []int) {
 }
 
 // AckItem sets a reader's marks in one timeline. It needs at least one mark. A value below the current mark changes
-// nothing, and a value of 0 is refused, unless the request has rewind.
+// nothing, and a value of 0 is refused, unless the request has `rewind`.
 type AckItem struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timeline is the id of the timeline. It is required, and the item fails with TIMELINE_NOT_FOUND if the timeline does
@@ -3395,8 +3405,8 @@ type AckItem struct {
 	// stays as it is.
 	FloorSeqId *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
 	// main_read_seq_id raises the read mark to this SeqId, but leaves the replies in collapsed threads unread; see
-	// docs/reference/tags.md. Give it in place of read_seq_id, or with a higher value. It cannot be combined with rewind.
-	// With 0, it has no effect.
+	// docs/reference/tags.md. Give it in place of read_seq_id, or with a higher value. It cannot be combined with
+	// `rewind`. With 0, it has no effect.
 	MainReadSeqId uint64 `protobuf:"varint,5,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3472,14 +3482,14 @@ type Cursor struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timeline is the id of the cursor's timeline.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// reader is the owner of the cursor: a user, or USER#DEVICE.
+	// reader is the owner of the cursor: a user, or `USER#DEVICE`.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
 	// delivered_seq_id is the delivered mark: the reader has received all entries up to this SeqId. It is 0 if the reader
 	// has acknowledged nothing.
 	DeliveredSeqId uint64 `protobuf:"varint,3,opt,name=delivered_seq_id,json=deliveredSeqId,proto3" json:"delivered_seq_id,omitempty"`
 	// read_seq_id is the read mark: the reader has read all entries up to this SeqId, or none if it is 0. A participant's
-	// device shows the participant's read mark, which can exceed the device's delivered_seq_id. In a listing by timeline,
-	// only the user's own cursor has that shared mark.
+	// device shows the participant's read mark, which can exceed the device's delivered_seq_id. A timeline's list of
+	// cursors shows that mark only under the user's name, and 0 for the user's devices.
 	ReadSeqId uint64 `protobuf:"varint,4,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	// updated_at is the time of the cursor's last change. An acknowledgement that moves no mark refreshes it at most once
 	// a day. It is absent if the reader has no stored cursor.
@@ -3487,26 +3497,27 @@ type Cursor struct {
 	// last_seq_id is the timeline's last SeqId.
 	LastSeqId uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	// floor_seq_id is the floor: entries before this SeqId are hidden from the reader. It is 0 if there is no floor. A
-	// participant's device shows the participant's floor. In a listing by timeline, only the user's own cursor has that
-	// shared floor.
+	// participant's device shows the participant's floor. A timeline's list of cursors shows that floor only under the
+	// user's name, and 0 for the user's devices.
 	FloorSeqId uint64 `protobuf:"varint,7,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
 	// unread counts the messages after the read mark and not before the floor. It leaves out redacted and silent
 	// messages, and those of the reader's own user, which is the part of the name before the first "#"; see
 	// docs/concepts/unread-counts.md. It is present only in Sync, and in ListCursors by reader.
 	Unread *uint64 `protobuf:"varint,8,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
-	// last_server_time is the server time of the timeline's last entry. In ListCursors by reader, it is the server time
-	// of the newest message instead.
+	// last_server_time is the server time of the timeline's last entry, which may record an edit, a redaction or an
+	// expiry. In ListCursors by reader, it is instead the server time of the newest message that is not silent. If the
+	// timeline has never had an entry, it is the time of the timeline's creation.
 	LastServerTime *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=last_server_time,json=lastServerTime,proto3" json:"last_server_time,omitempty"`
-	// first_seq_id is the first SeqId that the timeline holds for the caller. It is 0 unless unread is present.
+	// first_seq_id is the first SeqId that the timeline holds for the caller. It is 0 unless `unread` is present.
 	FirstSeqId uint64 `protobuf:"varint,10,opt,name=first_seq_id,json=firstSeqId,proto3" json:"first_seq_id,omitempty"`
 	// preview holds what a list of conversations shows for the timeline. It is absent unless the request has
 	// with_previews.
 	Preview *Preview `protobuf:"bytes,11,opt,name=preview,proto3" json:"preview,omitempty"`
 	// unread_mentions counts the unread messages that mention the reader's user with the tag @USER or @all. It is 0
-	// unless unread is present.
+	// unless `unread` is present.
 	UnreadMentions uint64 `protobuf:"varint,12,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
 	// next_mention_seq_id is the SeqId of the oldest unread message that mentions the reader's user. It is 0 if there is
-	// none, or if unread is absent.
+	// none, or if `unread` is absent.
 	NextMentionSeqId uint64 `protobuf:"varint,13,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
 	// from_seq_id is the first SeqId for which the marks count as receipts. Earlier messages were hidden from the
 	// reader's user, or were marked as read when the user joined. It is set only among the cursors of a timeline, and is
@@ -3663,7 +3674,8 @@ type Timeline struct {
 	Bytes uint64 `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// created_at is the time at which the timeline was created, or created again after a deletion.
 	CreatedAt *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
-	// last_server_time is the server time of the last entry, which may record an edit, a redaction or an expiry.
+	// last_server_time is the server time of the last entry, which may record an edit, a redaction or an expiry. If the
+	// timeline has never had an entry, it is the time of the timeline's creation.
 	LastServerTime *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=last_server_time,json=lastServerTime,proto3" json:"last_server_time,omitempty"`
 	// digest is the 16-byte hash of the timeline up to and including its last entry. It is all zeros if the request has
 	// without_content.
@@ -3903,7 +3915,7 @@ func (x *Withheld) GetContentHash() []byte {
 }
 
 // Revision describes the newest edit or the redaction of a message. A revision never changes the message's SeqId,
-// message_id, sender, times or digest.
+// message_id, `sender`, times or digest.
 type Revision struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// revision is the number of times that the message has been revised, starting at 1. It is 0 when a read-only
@@ -4399,7 +4411,7 @@ type Error struct {
 	Code int32 `protobuf:"varint,1,opt,name=code,proto3" json:"code,omitempty"`
 	// reason is the stable name of the error, such as MESSAGE_ID_CONFLICT, as in google.rpc.ErrorInfo.
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	// message describes the error for a person. Programs should test reason instead.
+	// message describes the error for a person. Programs should test `reason` instead.
 	Message string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
 	// metadata holds the details of the error, such as the name of an invalid field, as in google.rpc.ErrorInfo. It is
 	// empty if the reason has no details.
@@ -4523,12 +4535,12 @@ func (x *TimelineError) GetError() *Error {
 
 type AppendStreamRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// tag is any number that the client chooses, including 0. The response to this append repeats it. With a frame, it is
-	// the tag of the first append, and the following appends have consecutive tags.
+	// tag is any number that the client chooses, including 0. The response to this append repeats it. With a `frame`, it
+	// is the tag of the first append, and the following appends have consecutive tags.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
-	// append is a single append. A request needs exactly one of append and frame.
+	// append is a single append. A request needs exactly one of `append` and `frame`.
 	Append *AppendRequest `protobuf:"bytes,2,opt,name=append,proto3" json:"append,omitempty"`
-	// frame carries many appends. A request needs exactly one of append and frame. Send frames only after negotiating
+	// frame carries many appends. A request needs exactly one of `append` and `frame`. Send frames only after negotiating
 	// them; see docs/reference/format.md.
 	Frame         *AppendFrame `protobuf:"bytes,3,opt,name=frame,proto3" json:"frame,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -4642,7 +4654,7 @@ type FramedAppend struct {
 	// message_id is the idempotency key of the message within its timeline: 1 to 255 bytes of UTF-8 without control
 	// characters. It is required.
 	MessageId []byte `protobuf:"bytes,2,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// sender names the user, or USER#DEVICE, who sends the message, in at most 255 bytes of UTF-8. Without it, the
+	// sender names the user, or `USER#DEVICE`, who sends the message, in at most 255 bytes of UTF-8. Without it, the
 	// message has no sender.
 	Sender []byte `protobuf:"bytes,3,opt,name=sender,proto3" json:"sender,omitempty"`
 	// type tells readers how to interpret the payload, in at most 255 bytes of UTF-8. It may be empty.
@@ -4658,10 +4670,10 @@ type FramedAppend struct {
 	ExpectedLastSeqId *uint64 `protobuf:"varint,7,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
 	// payload is the body of the message: at most 256 KiB of any bytes. It may be empty.
 	Payload []byte `protobuf:"bytes,8,opt,name=payload,proto3" json:"payload,omitempty"`
-	// fan_out_recipients says whether the timeline's recipient set gets the message, as FanOut.recipients does. If it is
-	// absent and fan_out_inboxes is empty, the append acts like an AppendRequest without fan_out.
+	// fan_out_recipients says whether the timeline's recipient set gets the message, as `FanOut.recipients` does. If it
+	// is absent and fan_out_inboxes is empty, the append acts like an AppendRequest without fan_out.
 	FanOutRecipients *bool `protobuf:"varint,9,opt,name=fan_out_recipients,json=fanOutRecipients,proto3,oneof" json:"fan_out_recipients,omitempty"`
-	// fan_out_inboxes lists up to 1,000 distinct inboxes that get the message, as FanOut.inboxes does. The list may be
+	// fan_out_inboxes lists up to 1,000 distinct inboxes that get the message, as `FanOut.inboxes` does. The list may be
 	// empty.
 	FanOutInboxes [][]byte `protobuf:"bytes,10,rep,name=fan_out_inboxes,json=fanOutInboxes,proto3" json:"fan_out_inboxes,omitempty"`
 	// advance_sender also moves the sender's read mark to the new message, as AppendRequest.advance_sender_cursor does.
@@ -4866,20 +4878,20 @@ func (x *FramedAttribute) GetValue() []byte {
 
 type AppendStreamResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// tag is the tag of the append that this response answers. With outcomes, it is the tag of the first outcome.
+	// tag is the tag of the append that this response answers. With `outcomes`, it is the tag of the first outcome.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
-	// If none is set, the response has outcomes instead.
+	// If none is set, the response has `outcomes` instead.
 	//
 	// Types that are valid to be assigned to Outcome:
 	//
 	//	*AppendStreamResponse_Response
 	//	*AppendStreamResponse_Error
 	Outcome isAppendStreamResponse_Outcome `protobuf_oneof:"outcome"`
-	// outcomes holds the results of appends with consecutive tags, starting at tag. A client that has negotiated frames
+	// outcomes holds the results of appends with consecutive tags, starting at `tag`. A client that has negotiated frames
 	// gets all its results here. For other clients, the list is empty.
 	Outcomes []*AppendOutcome `protobuf:"bytes,4,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
-	// position is an opaque log position. A session read at this position sees all appends in outcomes. It can be empty
-	// if outcomes has no successful append.
+	// position is an opaque log position. A session read at this position sees all appends in `outcomes`. It can be empty
+	// if `outcomes` has no successful append.
 	Position      []byte `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5156,8 +5168,9 @@ type GetRequest struct {
 	// without_content leaves out the message's payload and attributes, and sets all digests and content hashes to zeros.
 	// The verb inspect then suffices. Without it, the message comes with its content.
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// reader names the user, or USER#DEVICE, for whom the caller asks. In a conversation, the call returns only what that
-	// user's own token would get. Without it, the call uses the caller's own permissions.
+	// reader names the user, or `USER#DEVICE`, for whom the caller asks. In a conversation, the call returns only what
+	// that user's own token would get. Unlike Read, the call also returns an entry before the reader's floor. Without it,
+	// the call uses the caller's own permissions.
 	Reader        string `protobuf:"bytes,6,opt,name=reader,proto3" json:"reader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5415,7 +5428,7 @@ type CaughtUp struct {
 	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
 	// digest is the timeline's digest at seq_id.
 	Digest []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
-	// previous_digests holds, for each entry in SyncTimeline.messages, the timeline's digest just before that entry. An
+	// previous_digests holds, for each entry in `SyncTimeline.messages`, the timeline's digest just before that entry. An
 	// item is empty if the preceding entry is in the response too.
 	PreviousDigests [][]byte `protobuf:"bytes,3,rep,name=previous_digests,json=previousDigests,proto3" json:"previous_digests,omitempty"`
 	// skipped is true if the response skips messages. Continue the interval with skip_above set to 0.
@@ -5488,7 +5501,7 @@ type SeqInterval struct {
 	// first is the lowest SeqId of the range, inclusive. It must be at least 1, and above the end of the previous
 	// interval.
 	First uint64 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
-	// last is the highest SeqId of the range, inclusive. It must not be less than first.
+	// last is the highest SeqId of the range, inclusive. It must not be less than `first`.
 	Last          uint64 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5662,7 +5675,7 @@ type VerifyPoint struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// seq_id is the SeqId of the entry. It must be at least 1.
 	SeqId uint64 `protobuf:"varint,1,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
-	// digest is the entry's digest, as in Message.digest. It must have 16 bytes.
+	// digest is the entry's digest, as in `Message.digest`. It must have 16 bytes.
 	Digest        []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5719,9 +5732,9 @@ type VerifyResponse struct {
 	// equal_to_seq_id is the SeqId of the last point up to which both copies are equal. It is 0 if no point matched.
 	EqualToSeqId uint64 `protobuf:"varint,2,opt,name=equal_to_seq_id,json=equalToSeqId,proto3" json:"equal_to_seq_id,omitempty"`
 	// differs_at_seq_id is the SeqId of the first point that differs, or that the timeline does not reach. The first
-	// difference lies after equal_to_seq_id, and at or before this SeqId. It is 0 if equal is true.
+	// difference lies after equal_to_seq_id, and at or before this SeqId. It is 0 if `equal` is true.
 	DiffersAtSeqId uint64 `protobuf:"varint,3,opt,name=differs_at_seq_id,json=differsAtSeqId,proto3" json:"differs_at_seq_id,omitempty"`
-	// digest is the timeline's own digest at differs_at_seq_id. It is empty if equal is true, or if the timeline ends
+	// digest is the timeline's own digest at differs_at_seq_id. It is empty if `equal` is true, or if the timeline ends
 	// before that SeqId.
 	Digest []byte `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
 	// timeline summarizes the timeline at the moment of the comparison.
@@ -5814,15 +5827,16 @@ func (x *VerifyResponse) GetAppliedIndex() uint64 {
 	return 0
 }
 
-// TailEntries holds consecutive entries of a subscribed timeline, as references into TailResponse.shared.
+// TailEntries holds consecutive entries of a subscribed timeline, as references into `TailResponse.shared`.
 type TailEntries struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// entries holds the entries in ascending SeqId order.
 	Entries []*TailEntry `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
-	// previous_digest is the timeline's digest just before the first item in entries.
+	// previous_digest is the timeline's digest just before the first item in `entries`.
 	PreviousDigest []byte `protobuf:"bytes,2,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	// crowded is a hint that each of the messages went to more than 32 inboxes. Nobody then waits for this recipient's
-	// delivered mark, so a gateway or device need not acknowledge at once. The hint can be false even for such messages.
+	// crowded is a hint that each of the messages went to more than 32 inboxes. No sender then waits to see this
+	// recipient's delivered mark, so a device may delay its acknowledgement. It should still acknowledge within about 2
+	// seconds, because the mark prevents a push notification. The hint can be false even for such messages.
 	Crowded       bool `protobuf:"varint,3,opt,name=crowded,proto3" json:"crowded,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5879,11 +5893,11 @@ func (x *TailEntries) GetCrowded() bool {
 	return false
 }
 
-// TailEntry is one entry of a subscribed timeline whose content is in TailResponse.shared. It is either the shared
+// TailEntry is one entry of a subscribed timeline whose content is in `TailResponse.shared`. It is either the shared
 // message itself, or an inbox entry that has the shared message as its source.
 type TailEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// shared is the index of the message in TailResponse.shared, starting at 0.
+	// shared is the index of the message in `TailResponse.shared`, starting at 0.
 	Shared uint32 `protobuf:"varint,1,opt,name=shared,proto3" json:"shared,omitempty"`
 	// seq_id is the SeqId of the inbox entry. It is 0 if the entry is the shared message itself.
 	SeqId uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
@@ -5966,8 +5980,8 @@ type ChangesRequest struct {
 	// prefix restricts the stream to the timelines whose ids begin with it, and has at most 320 bytes. Without it, the
 	// stream covers all timelines but the cluster's audit trails.
 	Prefix string `protobuf:"bytes,3,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// consistency says what the node must have applied before the stream begins. Without it, a stream with now waits for
-	// all acknowledged writes, and any other stream begins at once.
+	// consistency says what the node must have applied before the stream begins. Without it, a stream with `now` waits
+	// for all acknowledged writes, and any other stream begins at once.
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
 	// zeros. The verb inspect then suffices. Without it, messages come with their content.
@@ -5979,7 +5993,8 @@ type ChangesRequest struct {
 	// caller has the verb read. A user's mark in an inbox and the deletion of a user's settings count as such changes,
 	// whatever the prefix. Without it, the stream leaves those out.
 	WithDialogs bool `protobuf:"varint,7,opt,name=with_dialogs,json=withDialogs,proto3" json:"with_dialogs,omitempty"`
-	// with_inboxes adds to each appended message the inbox entries that refer to it. Without it, Change.inboxes is empty.
+	// with_inboxes adds to each appended message the inbox entries that refer to it. Without it, `Change.inboxes` is
+	// empty.
 	WithInboxes   bool `protobuf:"varint,8,opt,name=with_inboxes,json=withInboxes,proto3" json:"with_inboxes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6095,8 +6110,8 @@ type ChangesRequest_Position struct {
 }
 
 type ChangesRequest_Now struct {
-	// now starts the stream after all writes that were acknowledged before the call, unless consistency asks for less.
-	// If set, it must be true.
+	// now starts the stream after all writes that were acknowledged before the call, unless `consistency` asks for
+	// less. If set, it must be true.
 	Now bool `protobuf:"varint,2,opt,name=now,proto3,oneof"`
 }
 
@@ -6111,7 +6126,7 @@ type ChangesResponse struct {
 	// changes holds the next changes in the order of the Raft log. It is empty in a heartbeat.
 	Changes []*Change `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`
 	// position is the opaque position after this response, including the changes that the request filtered out. Store it,
-	// and give it as ChangesRequest.position to resume.
+	// and give it as `ChangesRequest.position` to resume.
 	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
 	// caught_up is true if the stream has delivered everything that this node has applied.
 	CaughtUp bool `protobuf:"varint,3,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
@@ -6126,7 +6141,8 @@ type ChangesResponse struct {
 	History *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
 	// exceptions is an opaque fingerprint of the timelines with the prefix that the caller may not read or follow, and
 	// that the feed leaves out. It is empty if there are none. When it changes, a consumer that keeps a copy must drop
-	// the timelines that it has lost, and read those that it has gained.
+	// the timelines that it may no longer read, and fetch those that it may now read, because the feed does not repeat
+	// their changes.
 	Exceptions    []byte `protobuf:"bytes,7,opt,name=exceptions,proto3" json:"exceptions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6214,7 +6230,7 @@ func (x *ChangesResponse) GetExceptions() []byte {
 // Change is one change of one timeline. The inbox entries that a fan-out creates are not changes of their own.
 type Change struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// position is the opaque position just after this change. Give it as ChangesRequest.position to resume.
+	// position is the opaque position just after this change. Give it as `ChangesRequest.position` to resume.
 	Position []byte `protobuf:"bytes,1,opt,name=position,proto3" json:"position,omitempty"`
 	// timeline is the id of the timeline that changed.
 	Timeline string `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
@@ -6229,7 +6245,7 @@ type Change struct {
 	//	*Change_Participant
 	//	*Change_Dialog
 	Change isChange_Change `protobuf_oneof:"change"`
-	// imported is true if the entry in appended came from Import, and therefore has a server time in the past.
+	// imported is true if the entry in `appended` came from Import, and therefore has a server time in the past.
 	Imported bool `protobuf:"varint,8,opt,name=imported,proto3" json:"imported,omitempty"`
 	// changed_at is the time on the cluster's clock at a change of a participant or a dialog. It is absent for other
 	// changes.
@@ -6238,7 +6254,7 @@ type Change struct {
 	// without authentication.
 	Actor string `protobuf:"bytes,11,opt,name=actor,proto3" json:"actor,omitempty"`
 	// inboxes lists the inbox entries that refer to the appended entry, in the inboxes that the caller may read. Their
-	// field gone is never set, even if an entry has been trimmed since. The list is empty without with_inboxes.
+	// field `gone` is never set, even if an entry has been trimmed since. The list is empty without with_inboxes.
 	Inboxes []*InboxEntry `protobuf:"bytes,12,rep,name=inboxes,proto3" json:"inboxes,omitempty"`
 	// inbox_count is the number of inboxes that got the appended entry, including those that the caller may not read. It
 	// is 0 without with_inboxes.
@@ -6413,7 +6429,7 @@ type Change_DeletedLastSeqId struct {
 }
 
 type Change_Participant struct {
-	// participant reports that a user has joined, has changed or, if role is unspecified, was removed. The record has
+	// participant reports that a user has joined, has changed or, if `role` is unspecified, was removed. The record has
 	// no joined_at. Deleting a timeline removes its participants without such changes. Only a stream with
 	// with_participants gets it.
 	Participant *Participant `protobuf:"bytes,7,opt,name=participant,proto3,oneof"`
@@ -6504,7 +6520,7 @@ func (x *Preview) GetRole() ParticipantRole {
 
 type DeleteCursorsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// reader names the owner of the cursors: a user, or USER#DEVICE, in 1 to 255 bytes. It is required.
+	// reader names the owner of the cursors: a user, or `USER#DEVICE`, in 1 to 255 bytes. It is required.
 	Reader string `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`
 	// timelines lists 1 to 1,024 distinct timelines in which to delete the reader's cursor. A timeline that does not
 	// exist, or in which the reader has no cursor, is skipped.
@@ -6620,11 +6636,11 @@ type ListCursorsRequest struct {
 	//	*ListCursorsRequest_Timeline
 	//	*ListCursorsRequest_Reader
 	By isListCursorsRequest_By `protobuf_oneof:"by"`
-	// read_at_least returns only the cursors whose read mark is at or after this SeqId, and requires timeline. In a
+	// read_at_least returns only the cursors whose read mark is at or after this SeqId, and requires `timeline`. In a
 	// conversation, the result is the users who have read that message: it leaves out devices, and cursors whose
 	// from_seq_id is after the message. With 0, no cursor is left out.
 	ReadAtLeast uint64 `protobuf:"varint,3,opt,name=read_at_least,json=readAtLeast,proto3" json:"read_at_least,omitempty"`
-	// count_only returns the number of matching cursors in count, and no cursors. It requires timeline, and cannot be
+	// count_only returns the number of matching cursors in `count`, and no cursors. It requires `timeline`, and cannot be
 	// combined with page_token. Without it, the call returns cursors.
 	CountOnly bool `protobuf:"varint,4,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
 	// page_size is the largest number of cursors in the page. The default is 100, and the maximum is 1,000.
@@ -6638,18 +6654,19 @@ type ListCursorsRequest struct {
 	// created, and a timeline's cursors in byte order of the readers.
 	Order CursorOrder `protobuf:"varint,8,opt,name=order,proto3,enum=tidemark.v1.CursorOrder" json:"order,omitempty"`
 	// timelines returns the reader's cursors in only these timelines, up to 1,000 distinct ones, on one page. Where the
-	// reader has no cursor, the response has one without marks, which still has the unread count. It requires reader, and
-	// cannot be combined with order, page_size or page_token. Without it, the call lists all of the reader's cursors.
+	// reader has no cursor, the response has one without marks, which still has the unread count. It requires `reader`,
+	// and cannot be combined with `order`, page_size or page_token. Without it, the call lists all of the reader's
+	// cursors.
 	Timelines []string `protobuf:"bytes,9,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// with_previews adds a preview with the newest message to each cursor, and requires reader. Without it, the cursors
+	// with_previews adds a preview with the newest message to each cursor, and requires `reader`. Without it, the cursors
 	// have no preview.
 	WithPreviews bool `protobuf:"varint,10,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
 	// max_bytes limits the encoded size of a response with previews. The default is 2 MiB, and the maximum is 4 MiB. The
-	// page ends at the limit, but a request with timelines fails with INVALID_ARGUMENT instead.
+	// page ends at the limit, but a request with `timelines` fails with INVALID_ARGUMENT instead.
 	MaxBytes uint32 `protobuf:"varint,11,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	// counts_above returns receipt_counts in place of cursors if the conversation has more participants than this. It
-	// requires timeline, and cannot be combined with count_only, read_at_least or page_token. Without it, the call never
-	// returns receipt_counts.
+	// requires `timeline`, and cannot be combined with count_only, read_at_least or page_token. Without it, the call
+	// never returns receipt_counts.
 	CountsAbove   *uint32 `protobuf:"varint,12,opt,name=counts_above,json=countsAbove,proto3,oneof" json:"counts_above,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6790,7 +6807,7 @@ type ListCursorsRequest_Timeline struct {
 }
 
 type ListCursorsRequest_Reader struct {
-	// reader lists the cursors of this user, or USER#DEVICE, in all timelines that the caller may see, each with its
+	// reader lists the cursors of this user, or `USER#DEVICE`, in all timelines that the caller may see, each with its
 	// unread count.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3,oneof"`
 }
@@ -6815,7 +6832,7 @@ type ListCursorsResponse struct {
 	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
 	// client has stored may no longer match the cluster's.
 	History *History `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
-	// failed lists, each with TIMELINE_NOT_FOUND, the items of the request's timelines that do not exist or that the
+	// failed lists, each with TIMELINE_NOT_FOUND, the items of the request's `timelines` that do not exist or that the
 	// caller may not read. It is empty if there are none.
 	Failed []*TimelineError `protobuf:"bytes,7,rep,name=failed,proto3" json:"failed,omitempty"`
 	// receipt_counts summarizes the cursors of a large conversation. It is absent unless the conversation has more
@@ -6917,13 +6934,13 @@ type ReceiptCounts struct {
 	// timeline is the id of the conversation.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// read says how many users have read each of the newest 20 messages that are not silent, in ascending SeqId order. A
-	// message without an item has the count of the preceding item. If there is no such message, the list has one item
-	// with zeros.
+	// message has no item if its count equals that of the preceding message. If the conversation has no message to count,
+	// the list has one item with zeros.
 	Read []*ReadCount `protobuf:"bytes,2,rep,name=read,proto3" json:"read,omitempty"`
 	// highest holds the marks of the two users who have read furthest, and of the two whose devices have received most,
-	// each user once. In each pair, at least one user is not the viewer.
+	// each user once. Two are listed so that an app can ignore its own user. The list is empty if nobody has a mark.
 	Highest []*UserMarks `protobuf:"bytes,3,rep,name=highest,proto3" json:"highest,omitempty"`
-	// last_seq_id is the SeqId of the newest message that read covers, or 0 if it covers none.
+	// last_seq_id is the SeqId of the newest message that `read` covers, or 0 if it covers none.
 	LastSeqId     uint64 `protobuf:"varint,4,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7121,12 +7138,12 @@ type SetRecipientsRequest struct {
 	// timeline is the id of the timeline whose recipient set changes. It is required. The call creates the timeline if it
 	// does not exist.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// replace empties the set before add is applied. It cannot be combined with remove. Without it, the set keeps the
-	// inboxes that remove does not name.
+	// replace empties the set before `add` is applied. It cannot be combined with `remove`, and is refused if it would
+	// remove a participant's inbox. Without it, the set keeps the inboxes that `remove` does not name.
 	Replace bool `protobuf:"varint,2,opt,name=replace,proto3" json:"replace,omitempty"`
 	// add lists the ids of the inboxes to add, and may be empty. An inbox that is already in the set is ignored. One call
-	// takes up to 1,000 distinct inboxes in add and remove together. A set holds at most 10,000 inboxes, so the readers
-	// of a larger group must read the timeline itself, as with Sync.
+	// takes up to 1,000 distinct inboxes in `add` and `remove` together. A set holds at most 10,000 inboxes, so the
+	// readers of a larger group must read the timeline itself, as with Sync.
 	Add []string `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`
 	// remove lists the ids of the inboxes to remove, and may be empty. An inbox that is not in the set is ignored. In a
 	// conversation with fan-out, removing a participant's inbox is refused: remove the participant instead.
@@ -7812,7 +7829,7 @@ type SetParticipantsRequest struct {
 	// timeline if it does not exist, unless the call only removes users.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// add lists the users to add or change, and may be empty. A user who is already a participant is no error. One call
-	// takes up to 1,000 distinct users in add and remove together.
+	// takes up to 1,000 distinct users in `add` and `remove` together.
 	Add []*Join `protobuf:"bytes,2,rep,name=add,proto3" json:"add,omitempty"`
 	// remove lists the users to remove, and may be empty. A user who is not a participant is no error. A removal also
 	// deletes the user's cursors, and takes the user's inbox out of the recipient set.
@@ -7828,7 +7845,7 @@ type SetParticipantsRequest struct {
 	// expected_version makes the call fail with RECIPIENTS_CONFLICT unless the conversation has this version. Without it,
 	// the change is unconditional.
 	ExpectedVersion *uint64 `protobuf:"varint,6,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
-	// message is appended atomically with the change, and goes to those who are participants afterwards. Its timeline
+	// message is appended atomically with the change, and goes to those who are participants afterwards. Its `timeline`
 	// must be empty or that of the request, and it must have neither fan_out nor advance_sender_cursor. If the message is
 	// a duplicate, the whole call counts as a retry and changes nothing. Without it, the call appends nothing to the
 	// conversation.
@@ -7838,7 +7855,7 @@ type SetParticipantsRequest struct {
 	// it is, and a new conversation with fan-out has it on.
 	AlwaysFanOut *bool `protobuf:"varint,8,opt,name=always_fan_out,json=alwaysFanOut,proto3,oneof" json:"always_fan_out,omitempty"`
 	// readers_react lets participants with the role reader give reactions. Without it, the setting stays as it is. A new
-	// conversation has it on, unless it is created without fan-out and without messenger.
+	// conversation has it on, unless it is created without fan-out and without `messenger`.
 	ReadersReact *bool `protobuf:"varint,9,opt,name=readers_react,json=readersReact,proto3,oneof" json:"readers_react,omitempty"`
 	// moderators_mention_all refuses the tag @all from participants who are not moderators. Without it, the setting stays
 	// as it is, and a new conversation has it off.
@@ -8039,7 +8056,7 @@ type SetParticipantsResponse struct {
 	// conversation holds the version, size and settings after the call. It is absent if the caller has only removed
 	// itself and lacks the verb recipients.
 	Conversation *Conversation `protobuf:"bytes,1,opt,name=conversation,proto3" json:"conversation,omitempty"`
-	// message is the result of appending the request's message. It is absent if the request has none.
+	// message is the result of appending the request's `message`. It is absent if the request has none.
 	Message *AppendResponse `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
 	// position is an opaque log position. A session read at this position sees this change.
 	Position      []byte `protobuf:"bytes,3,opt,name=position,proto3" json:"position,omitempty"`
@@ -8115,7 +8132,7 @@ type ListParticipantsRequest struct {
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// kept_deletions lists what former participants have cleared or hidden of the conversation, in place of its
-	// participants. It requires timeline and the verb ack-any. Without it, the call lists participants.
+	// participants. It requires `timeline` and the verb ack-any. Without it, the call lists participants.
 	KeptDeletions bool `protobuf:"varint,6,opt,name=kept_deletions,json=keptDeletions,proto3" json:"kept_deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8227,7 +8244,7 @@ type ListParticipantsResponse struct {
 	// participants holds this page's records. It is empty if the request has kept_deletions.
 	Participants []*Participant `protobuf:"bytes,1,rep,name=participants,proto3" json:"participants,omitempty"`
 	// conversation holds the conversation's version, size and settings. If the version differs between pages, the
-	// conversation changed during the listing. It is absent if the request has user or kept_deletions.
+	// conversation changed during the listing. It is absent if the request has `user` or kept_deletions.
 	Conversation *Conversation `protobuf:"bytes,2,opt,name=conversation,proto3" json:"conversation,omitempty"`
 	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
 	NextPageToken string `protobuf:"bytes,3,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
@@ -8237,7 +8254,7 @@ type ListParticipantsResponse struct {
 	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex uint64 `protobuf:"varint,5,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
 	// recipients_version is the version of the timeline's recipient set, as AppendResponse also reports it. It is 0 if
-	// the set was never written, or if the request has user or kept_deletions.
+	// the set was never written, or if the request has `user` or kept_deletions.
 	RecipientsVersion uint64 `protobuf:"varint,6,opt,name=recipients_version,json=recipientsVersion,proto3" json:"recipients_version,omitempty"`
 	// kept_deletions holds this page's records, in no particular order, if the request has kept_deletions. A page can be
 	// empty although more pages follow.
@@ -8972,8 +8989,8 @@ type UpdateTimelineRequest struct {
 	// 4 KiB of keys and values. The keys tidemark.timer and tidemark.lifetime make messages expire, and changing them
 	// needs the verb trim; see docs/reference/tags.md.
 	Set map[string]string `protobuf:"bytes,2,rep,name=set,proto3" json:"set,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// remove lists the distinct keys of the attributes to remove, and may be empty. A key must not also be in set. A key
-	// that the timeline lacks is ignored.
+	// remove lists the distinct keys of the attributes to remove, and may be empty. A key must not also be in `set`. A
+	// key that the timeline lacks is ignored.
 	Remove        []string `protobuf:"bytes,3,rep,name=remove,proto3" json:"remove,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9101,11 +9118,11 @@ type ExplainRequest struct {
 	// without_content leaves out the message's payload and attributes, and sets all digests and content hashes to zeros.
 	// The verb inspect then suffices. Without it, the message comes with its content.
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
-	// without_replicas leaves replicas and pushed_to empty. Without it, the node asks the other nodes and the gateways,
+	// without_replicas leaves `replicas` and pushed_to empty. Without it, the node asks the other nodes and the gateways,
 	// and may have to wait for them.
 	WithoutReplicas bool `protobuf:"varint,7,opt,name=without_replicas,json=withoutReplicas,proto3" json:"without_replicas,omitempty"`
 	// user also asks why this user has or lacks the message. A caller that sees the conversation only as a participant
-	// may name only itself. Without it, the response has no user.
+	// may name only itself. Without it, the response has no `user`.
 	User          string `protobuf:"bytes,8,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9199,7 +9216,7 @@ func (x *ExplainRequest) GetUser() string {
 
 type ExplainResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// message is the requested entry, with its source and revision if it has them.
+	// message is the requested entry, with its `source` and `revision` if it has them.
 	Message *Message `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
 	// log_index is the index of the Raft log entry that appended the message. It is 0 if that is unknown: the change feed
 	// no longer reaches back to the message, or the message is an inbox entry.
@@ -9228,14 +9245,14 @@ type ExplainResponse struct {
 	Position []byte `protobuf:"bytes,10,opt,name=position,proto3" json:"position,omitempty"`
 	// applied_index is the index of the last Raft log entry that the node had applied when it read the data.
 	AppliedIndex uint64 `protobuf:"varint,11,opt,name=applied_index,json=appliedIndex,proto3" json:"applied_index,omitempty"`
-	// truncated is true if inboxes has fewer items than inbox_count, or cursors fewer than delivered_count. The cause is
-	// max_items, max_bytes, or inboxes that the caller may not read.
+	// truncated is true if `inboxes` has fewer items than inbox_count, or `cursors` fewer than delivered_count. The cause
+	// is max_items, max_bytes, or inboxes that the caller may not read.
 	Truncated bool `protobuf:"varint,12,opt,name=truncated,proto3" json:"truncated,omitempty"`
 	// pushed_to lists the open sessions to which a gateway has pushed the message, or its entry in one of the listed
 	// inboxes. It covers only the gateways that answer in time. It is empty with without_replicas, and if the caller
 	// lacks the verb audit.
 	PushedTo []*Session `protobuf:"bytes,13,rep,name=pushed_to,json=pushedTo,proto3" json:"pushed_to,omitempty"`
-	// user says why the request's user has or lacks the message. It is absent if the request names no user.
+	// user says why the request's `user` has or lacks the message. It is absent if the request names no user.
 	User          *ExplainedUser `protobuf:"bytes,14,opt,name=user,proto3" json:"user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9449,14 +9466,14 @@ type Session struct {
 	AppVersion string `protobuf:"bytes,5,opt,name=app_version,json=appVersion,proto3" json:"app_version,omitempty"`
 	// age_millis is the time since the session began, in milliseconds.
 	AgeMillis uint64 `protobuf:"varint,6,opt,name=age_millis,json=ageMillis,proto3" json:"age_millis,omitempty"`
-	// unsent_bytes is the amount of data that waits to be sent to the device. From 256 KiB on, the session counts as
-	// slow.
+	// unsent_bytes is the number of bytes that wait to be sent to the device, including the backlogs of its
+	// subscriptions.
 	UnsentBytes uint64 `protobuf:"varint,7,opt,name=unsent_bytes,json=unsentBytes,proto3" json:"unsent_bytes,omitempty"`
 	// subscriptions lists up to 16 of the session's subscriptions, each with what was pushed. If the request names
 	// timelines, it lists only subscriptions to those.
 	Subscriptions []*Pushed `protobuf:"bytes,8,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`
-	// slow is true if the device does not keep up. The gateway then sends only notices of each timeline's newest SeqId,
-	// in place of messages.
+	// slow is true if the device does not keep up: at least 256 KiB wait to be sent to it, not counting backlogs. The
+	// gateway then sends only notices of each timeline's newest SeqId, in place of messages.
 	Slow          bool `protobuf:"varint,9,opt,name=slow,proto3" json:"slow,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9783,7 +9800,7 @@ type ReviseRequest struct {
 	// message_id is the idempotency key of the revision itself, in 1 to 255 bytes. It is required, must differ from all
 	// other ids in the timeline, and must be repeated in a retry.
 	MessageId string `protobuf:"bytes,4,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// sender names the user, or USER#DEVICE, who makes the revision, in at most 255 bytes. The message keeps its own
+	// sender names the user, or `USER#DEVICE`, who makes the revision, in at most 255 bytes. The message keeps its own
 	// sender. Without it, the revision entry has no sender, except that a redaction by the verb moderate can get the
 	// caller's name.
 	Sender string `protobuf:"bytes,5,opt,name=sender,proto3" json:"sender,omitempty"`
@@ -9900,13 +9917,14 @@ type isReviseRequest_Change interface {
 }
 
 type ReviseRequest_Content struct {
-	// content edits the message. Editing a redacted message fails with REDACTED.
+	// content edits the message. Editing a redacted message fails with `REDACTED`.
 	Content *RevisedContent `protobuf:"bytes,6,opt,name=content,proto3,oneof"`
 }
 
 type ReviseRequest_Redact struct {
 	// redact removes the type, payload and attributes of the message and of all its revisions for good. If set, it must
-	// be true. See docs/concepts/deletion.md for when the content leaves the disks.
+	// be true. Redacting a message again under a new message_id fails with `REDACTED`. See docs/concepts/deletion.md
+	// for when the content leaves the disks.
 	Redact bool `protobuf:"varint,7,opt,name=redact,proto3,oneof"`
 }
 
@@ -9919,17 +9937,17 @@ func (*ReviseRequest_Redact) isReviseRequest_Change() {}
 type RevisedContent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// type replaces the message's type, and has at most 255 bytes. An empty value clears the type. Without this field,
-	// the type stays, unless replace is set.
+	// the type stays, unless `replace` is set.
 	Type *string `protobuf:"bytes,1,opt,name=type,proto3,oneof" json:"type,omitempty"`
 	// payload replaces the message's payload, and has at most 256 KiB. An empty value clears the payload. Without this
-	// field, the payload stays, unless replace is set.
+	// field, the payload stays, unless `replace` is set.
 	Payload []byte `protobuf:"bytes,2,opt,name=payload,proto3,oneof" json:"payload,omitempty"`
-	// attributes adds or overwrites these attributes, and may be empty. Other attributes stay unless replace is set, and
-	// all together may have at most 4 KiB of keys and values. An empty tidemark.tags removes the tags. In a conversation,
-	// the cluster adds a new tidemark.salt if the edit has none and it fits.
+	// attributes adds or overwrites these attributes, and may be empty. Other attributes stay unless `replace` is set,
+	// and all together may have at most 4 KiB of keys and values. An empty tidemark.tags removes the tags. In a
+	// conversation, the cluster adds a new tidemark.salt if the edit has none and it fits.
 	Attributes map[string]string `protobuf:"bytes,3,rep,name=attributes,proto3" json:"attributes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// remove_attributes lists the keys of the attributes to remove, at most 4 KiB together, and may be empty. A key must
-	// not also be in attributes. It cannot be combined with replace.
+	// not also be in `attributes`. It cannot be combined with `replace`.
 	RemoveAttributes []string `protobuf:"bytes,4,rep,name=remove_attributes,json=removeAttributes,proto3" json:"remove_attributes,omitempty"`
 	// replace discards all content that this edit does not give, except for the message's thread. The metadata
 	// "tidemark-edit: whole" has the same effect. It cannot be combined with remove_attributes. Without it, the edit
@@ -10014,14 +10032,14 @@ type ReviseResponse struct {
 	ServerTime *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=server_time,json=serverTime,proto3" json:"server_time,omitempty"`
 	// digest is the 16-byte hash of the timeline up to and including the revision entry.
 	Digest []byte `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"`
-	// duplicate is true if the request was a retry and changed nothing. The response then has the revision, seq_id,
-	// server_time and digest of the first call, or only its seq_id if the revision entry has been trimmed or compacted.
+	// duplicate is true if the request was a retry and changed nothing. The response then has the `revision`, seq_id,
+	// server_time and `digest` of the first call, or only its seq_id if the revision entry has been trimmed or compacted.
 	Duplicate bool `protobuf:"varint,5,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	// inboxes is the number of inboxes that got an entry for the revision. It is 0 for a duplicate.
 	Inboxes uint32 `protobuf:"varint,6,opt,name=inboxes,proto3" json:"inboxes,omitempty"`
 	// position is an opaque log position. A session read at this position sees this revision.
 	Position []byte `protobuf:"bytes,7,opt,name=position,proto3" json:"position,omitempty"`
-	// participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+	// participants_version is the version of the conversation, as in `Conversation.version`. It is absent if the timeline
 	// has no participants.
 	ParticipantsVersion *uint64 `protobuf:"varint,8,opt,name=participants_version,json=participantsVersion,proto3,oneof" json:"participants_version,omitempty"`
 	unknownFields       protoimpl.UnknownFields
@@ -10258,15 +10276,15 @@ func (x *TrimResponse) GetPosition() []byte {
 type Policy struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// prefix selects the timelines whose ids begin with it. If it is empty, it selects all timelines but the cluster's
-	// audit trails. A new prefix that does not end in "/" needs exact or partial. No policy applies below "hooks/", and
-	// only a prefix that begins with "settings/" applies below "settings/".
+	// audit trails. A new prefix that does not end in "/" needs `exact` or `partial`. No policy applies below "hooks/",
+	// and only a prefix that begins with "settings/" applies below "settings/".
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
 	// max_age trims the messages whose server time is further back than this, by the cluster's clock. It must be whole
 	// milliseconds. Without it, there is no age limit.
 	MaxAge *durationpb.Duration `protobuf:"bytes,2,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 	// max_messages trims all but this many of a timeline's newest messages. With 0, there is no limit on the count.
 	MaxMessages uint64 `protobuf:"varint,3,opt,name=max_messages,json=maxMessages,proto3" json:"max_messages,omitempty"`
-	// max_bytes trims the oldest messages as long as the timeline keeps at least this many bytes, as Timeline.bytes
+	// max_bytes trims the oldest messages as long as the timeline keeps at least this many bytes, as `Timeline.bytes`
 	// counts them. Silent messages count too. With 0, there is no size limit.
 	MaxBytes uint64 `protobuf:"varint,4,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	// acked_by_all protects a message until every cursor of the timeline has marked it as delivered. In a timeline
@@ -10291,12 +10309,12 @@ type Policy struct {
 	// keep_hot keeps this many of a timeline's newest messages out of the archive. The default is 20. It requires
 	// archive_after.
 	KeepHot uint64 `protobuf:"varint,11,opt,name=keep_hot,json=keepHot,proto3" json:"keep_hot,omitempty"`
-	// exact applies the policy only to the timeline whose id equals prefix, which must not be empty or end in "/". It
-	// cannot be combined with partial. Without exact and partial, a policy matches in the same way as the policy that it
-	// replaces.
+	// exact applies the policy only to the timeline whose id equals `prefix`, which must not be empty or end in "/". It
+	// cannot be combined with `partial`. Without `exact` and `partial`, a policy matches in the same way as the policy
+	// that it replaces.
 	Exact bool `protobuf:"varint,12,opt,name=exact,proto3" json:"exact,omitempty"`
 	// partial allows a prefix that does not end in "/", such as "room-", and applies the policy to every id that begins
-	// with it. It cannot be combined with exact. Without exact and partial, a policy matches in the same way as the
+	// with it. It cannot be combined with `exact`. Without `exact` and `partial`, a policy matches in the same way as the
 	// policy that it replaces.
 	Partial bool `protobuf:"varint,13,opt,name=partial,proto3" json:"partial,omitempty"`
 	// first_limit trims a message as soon as it is beyond any one limit. It is required in a new policy with several
@@ -10443,8 +10461,8 @@ type SetPolicyRequest struct {
 	// dry_run changes nothing, and reports what the cluster would trim now with this change, given the other policies. It
 	// does not report archiving, compaction or deleted cursors. Without it, the call stores the policy.
 	DryRun bool `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
-	// together_with lists up to 511 further policies that a dry run evaluates together with policy. It requires dry_run.
-	// Without it, the dry run evaluates the one change.
+	// together_with lists up to 511 further policies that a dry run evaluates together with `policy`. It requires
+	// dry_run. Without it, the dry run evaluates the one change.
 	TogetherWith  []*Policy `protobuf:"bytes,3,rep,name=together_with,json=togetherWith,proto3" json:"together_with,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10650,12 +10668,13 @@ func (x *TimelineLoss) GetMessages() uint64 {
 	return 0
 }
 
-// ImportRequest needs exactly one of items, trimmed and marks.
+// ImportRequest needs exactly one of `items`, `trimmed` and `marks`.
 //
-// The items must continue the timeline after its last entry. They may overlap entries that the timeline has trimmed, or
-// that it holds with the same content under the same SeqIds. A timeline that has never had an entry starts at the first
-// item's SeqId. A timeline that holds no entry any more can jump to a later SeqId if the request has previous_digest,
-// and the SeqIds in between count as trimmed.
+// The items must continue the timeline after its last entry, even if the timeline was deleted. A gap fails with
+// SEQUENCE_CONFLICT. They may overlap entries that the timeline has trimmed, or that it holds with the same content
+// under the same SeqIds. A timeline that has never had an entry starts at the first item's SeqId. A timeline that holds
+// no entry any more can jump to a later SeqId if the request has previous_digest, and the SeqIds in between count as
+// trimmed.
 //
 // Give revised messages and revision entries as Read returns them. The call ignores revision.seq_id, and sets it when
 // the revision entry is imported. A compacted entry must have its digest.
@@ -10666,17 +10685,18 @@ type ImportRequest struct {
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// items lists 1 to 1,024 entries, which must fit into one Raft log entry of 512 KiB. Their SeqIds must be contiguous
 	// and below 2^62. Their server times are required, must not decrease, and must not be in the future. An item may omit
-	// timeline and digest, but a given digest must be correct. An item must not have source or withheld.
+	// `timeline` and `digest`, but a given digest must be correct. An item must not have `source` or `withheld`.
 	Items []*Message `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
-	// previous_digest is the timeline's digest just before the first item. It is required if the import starts the
-	// timeline at a SeqId above 1, or jumps to a later SeqId, and is refused if the first item has SeqId 1. Otherwise it
-	// is optional, and the call checks it if it is given.
+	// previous_digest is the timeline's digest just before the first item. It is required to jump to a later SeqId, and
+	// is refused if the first item has SeqId 1. If the import starts the timeline at a SeqId above 1, the digests
+	// continue from this value, or from zeros without it. If the first item follows the timeline's last entry, or is its
+	// oldest remaining entry, a given value must match.
 	PreviousDigest []byte `protobuf:"bytes,3,opt,name=previous_digest,json=previousDigest,proto3" json:"previous_digest,omitempty"`
-	// trimmed imports a timeline of which all entries were trimmed, in place of items. It is the last trimmed entry, with
-	// only seq_id, server_time and digest. The next append follows that entry.
+	// trimmed imports a timeline of which all entries were trimmed, in place of `items`. It is the last trimmed entry,
+	// with only seq_id, server_time and `digest`. The next append follows that entry.
 	Trimmed *Message `protobuf:"bytes,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
-	// marks marks imported history as read, in place of items. It needs the verb ack-any instead of import, and the
-	// response has only position. A call that fails may have set the marks of some users.
+	// marks marks imported history as read, in place of `items`. It needs the verb ack-any instead of import, and the
+	// response has only `position`. A call that fails may have set the marks of some users.
 	Marks         *ImportedMarks `protobuf:"bytes,5,opt,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10804,7 +10824,7 @@ func (x *ImportedMarks) GetReadSeqId() uint64 {
 
 type ImportResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// timeline summarizes the timeline after the import. It is absent if the request has marks.
+	// timeline summarizes the timeline after the import. It is absent if the request has `marks`.
 	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// duplicates is the number of items that were skipped, because the timeline already holds them or has trimmed them.
 	Duplicates uint32 `protobuf:"varint,2,opt,name=duplicates,proto3" json:"duplicates,omitempty"`
@@ -11152,7 +11172,7 @@ func (x *GetTimelineRequest) GetWithoutContent() bool {
 
 type GetTimelineResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// timeline summarizes the timeline, with its attributes, participant_count and active_at.
+	// timeline summarizes the timeline, with its `attributes`, participant_count and active_at.
 	Timeline *Timeline `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// position is an opaque log position. A session read at this position sees data that is at least as new as this
 	// response.
@@ -11227,7 +11247,7 @@ type ListTimelinesRequest struct {
 	PageToken string `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// count_only returns the number of matching timelines in count, and no timelines. It visits every timeline with the
+	// count_only returns the number of matching timelines in `count`, and no timelines. It visits every timeline with the
 	// prefix, and cannot be combined with page_token. Without it, the call returns timelines.
 	CountOnly bool `protobuf:"varint,5,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
 	// without_content sets the timelines' digests to zeros, but still returns their attributes. The listing then also
@@ -11423,7 +11443,7 @@ type Dialog struct {
 	// unread counts the messages that the user has not read, without the user's own messages and redacted or silent ones;
 	// see docs/concepts/unread-counts.md.
 	Unread uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
-	// muted is true if the user has muted the conversation. Its messages then do not count in UnreadTotals.badge.
+	// muted is true if the user has muted the conversation. Its messages then do not count in `UnreadTotals.badge`.
 	Muted bool `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
 	// muted_until is the time at which the cluster will end the mute. It is absent if the dialog is not muted, or the
 	// mute has no end.
@@ -11465,7 +11485,7 @@ type Dialog struct {
 	// threads counts the unread replies in the threads that the user follows. It is absent unless the conversation has
 	// collapsed threads.
 	Threads *DialogThreads `protobuf:"bytes,23,opt,name=threads,proto3" json:"threads,omitempty"`
-	// direct is true if the conversation is a one-to-one chat, as in Conversation.direct.
+	// direct is true if the conversation is a one-to-one chat, as in `Conversation.direct`.
 	Direct bool `protobuf:"varint,24,opt,name=direct,proto3" json:"direct,omitempty"`
 	// joined_at is the time at which the user's current participation began. A device uses it to detect that a queued
 	// change is from an earlier participation. It is set only if the request has with_previews, and the user is a
@@ -11744,7 +11764,7 @@ type UnreadTotals struct {
 	BadgeDialogs uint64 `protobuf:"varint,4,opt,name=badge_dialogs,json=badgeDialogs,proto3" json:"badge_dialogs,omitempty"`
 	// mentions counts the unread messages that mention the user, in all dialogs.
 	Mentions uint64 `protobuf:"varint,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
-	// muted_mentions counts the unread messages that mention the user in muted dialogs, which badge leaves out.
+	// muted_mentions counts the unread messages that mention the user in muted dialogs, which `badge` leaves out.
 	MutedMentions uint64 `protobuf:"varint,6,opt,name=muted_mentions,json=mutedMentions,proto3" json:"muted_mentions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11832,7 +11852,7 @@ type DialogUpdate struct {
 	// and notifies only of mentions. It cannot be combined with notification_level. Without either, the mute stays as it
 	// is.
 	Muted *bool `protobuf:"varint,2,opt,name=muted,proto3,oneof" json:"muted,omitempty"`
-	// muted_until ends the mute at this time, or at once if the time has passed. It requires muted set to true, or a
+	// muted_until ends the mute at this time, or at once if the time has passed. It requires `muted` set to true, or a
 	// notification_level that mutes. Without it, a new mute has no end.
 	MutedUntil *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
 	// pinned pins the dialog to the top of the list if true, and unpins it if false. Without it, the pin stays as it is.
@@ -11863,7 +11883,7 @@ type DialogUpdate struct {
 	// docs/reference/tags.md. With 0, it changes nothing.
 	MainReadSeqId uint64 `protobuf:"varint,12,opt,name=main_read_seq_id,json=mainReadSeqId,proto3" json:"main_read_seq_id,omitempty"`
 	// notification_level chooses which messages notify the user. Every level but NOTIFICATION_LEVEL_EVERYTHING mutes the
-	// dialog, and may have muted_until. It cannot be combined with muted. Without either, the level stays as it is.
+	// dialog, and may have muted_until. It cannot be combined with `muted`. Without either, the level stays as it is.
 	NotificationLevel NotificationLevel `protobuf:"varint,13,opt,name=notification_level,json=notificationLevel,proto3,enum=tidemark.v1.NotificationLevel" json:"notification_level,omitempty"`
 	// follow_threads lists the root SeqIds of collapsed threads that the user starts to follow, and may be empty. Later
 	// replies count as unread, or the replies after the thread's mark if read_tags in this update has one. An update
@@ -12032,8 +12052,8 @@ type UpdateDialogsRequest struct {
 	// set. An update fails with TIMELINE_NOT_FOUND or PERMISSION_DENIED where an Ack would, and with INVALID_ARGUMENT if
 	// the user has no dialog in the timeline.
 	Updates []*DialogUpdate `protobuf:"bytes,2,rep,name=updates,proto3" json:"updates,omitempty"`
-	// partial_success applies the valid updates even if others fail, and reports those in failed. Without it, one failed
-	// update fails the call.
+	// partial_success applies the valid updates even if others fail, and reports those in `failed`. Without it, one
+	// failed update fails the call.
 	PartialSuccess bool `protobuf:"varint,3,opt,name=partial_success,json=partialSuccess,proto3" json:"partial_success,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -12097,8 +12117,8 @@ type UpdateDialogsResponse struct {
 	// position is an opaque log position. A session read at this position sees the updates. It can be empty if every
 	// update failed.
 	Position []byte `protobuf:"bytes,2,opt,name=position,proto3" json:"position,omitempty"`
-	// version is the Dialog.version of the dialogs that the call has changed. A response whose applied_index is at least
-	// this value shows the updates. It can be 0 if every update failed.
+	// version is the `Dialog.version` of the dialogs that the call has changed. A response whose applied_index is at
+	// least this value shows the updates. It can be 0 if every update failed.
 	Version       uint64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12481,7 +12501,7 @@ type SyncDialogsResponse struct {
 	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
 	// client has stored may no longer match the cluster's.
 	History *History `protobuf:"bytes,9,opt,name=history,proto3" json:"history,omitempty"`
-	// blocks_version is the version of the user's list of blocked users, as in ListBlocksResponse.version. Call
+	// blocks_version is the version of the user's list of blocked users, as in `ListBlocksResponse.version`. Call
 	// ListBlocks again when it changes. It is present only if the caller is that user, or the cluster has no access
 	// control.
 	BlocksVersion *uint64 `protobuf:"varint,10,opt,name=blocks_version,json=blocksVersion,proto3,oneof" json:"blocks_version,omitempty"`
@@ -12660,7 +12680,7 @@ type UnreadQuery struct {
 	// user is the name of the user. It is required.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// timelines also asks for the user's progress in each of these timelines, which may be inboxes. Without it,
-	// UserUnread.timelines is empty.
+	// `UserUnread.timelines` is empty.
 	Timelines []string `protobuf:"bytes,2,rep,name=timelines,proto3" json:"timelines,omitempty"`
 	// without_totals leaves out the user's totals, which saves the work of counting them. Without it, the response has
 	// the totals.
@@ -12669,7 +12689,7 @@ type UnreadQuery struct {
 	// that field is 0.
 	WithStored bool `protobuf:"varint,4,opt,name=with_stored,json=withStored,proto3" json:"with_stored,omitempty"`
 	// messages also asks whether each of these messages should notify the user. They count against the call's limit of
-	// 4,000 timelines and messages. Without it, UserUnread.messages is empty.
+	// 4,000 timelines and messages. Without it, `UserUnread.messages` is empty.
 	Messages      []*MessagePlace `protobuf:"bytes,5,rep,name=messages,proto3" json:"messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12752,7 +12772,7 @@ type GetUnreadResponse struct {
 	// history identifies the cluster's history. If it differs from an earlier response, as after a restore, data that the
 	// client has stored may no longer match the cluster's.
 	History *History `protobuf:"bytes,4,opt,name=history,proto3" json:"history,omitempty"`
-	// knows_messages is always true. It says that the node answers UnreadQuery.messages.
+	// knows_messages is always true. It says that the node answers `UnreadQuery.messages`.
 	KnowsMessages bool `protobuf:"varint,5,opt,name=knows_messages,json=knowsMessages,proto3" json:"knows_messages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -12903,7 +12923,7 @@ type Progress struct {
 	// timeline is the id of the timeline.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// missing is true if the timeline does not exist, or the caller may not see the user's cursors in it. No other field
-	// but timeline is then set.
+	// but `timeline` is then set.
 	Missing bool `protobuf:"varint,2,opt,name=missing,proto3" json:"missing,omitempty"`
 	// listed is true if the user has a dialog in the timeline.
 	Listed bool `protobuf:"varint,3,opt,name=listed,proto3" json:"listed,omitempty"`
@@ -13118,13 +13138,13 @@ type CountTagsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timeline is the id of the timeline in which to count. It is required.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// reader names the user, or USER#DEVICE, whose read marks and own reactions the counts use. Entries before the
+	// reader names the user, or `USER#DEVICE`, whose read marks and own reactions the counts use. Entries before the
 	// reader's floor, the mark that hides earlier history, do not count. Without it, the counts use the caller's marks
 	// and reactions, and no floor applies.
 	Reader string `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"`
-	// tags lists up to 100 tags whose messages to count. At least one of tags and seq_ids is required.
+	// tags lists up to 100 tags whose messages to count. At least one of `tags` and seq_ids is required.
 	Tags []string `protobuf:"bytes,3,rep,name=tags,proto3" json:"tags,omitempty"`
-	// seq_ids lists up to 100 messages whose reactions and replies to count. At least one of tags and seq_ids is
+	// seq_ids lists up to 100 messages whose reactions and replies to count. At least one of `tags` and seq_ids is
 	// required.
 	SeqIds []uint64 `protobuf:"varint,4,rep,packed,name=seq_ids,json=seqIds,proto3" json:"seq_ids,omitempty"`
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
@@ -13296,7 +13316,7 @@ type TagCount struct {
 	// unread counts the messages with the tag after read_seq_id that are neither silent nor the user's own. It is 0 if
 	// the call has no user.
 	Unread uint64 `protobuf:"varint,5,opt,name=unread,proto3" json:"unread,omitempty"`
-	// first_unread_seq_id is the SeqId of the oldest message that unread counts, or 0 if there is none.
+	// first_unread_seq_id is the SeqId of the oldest message that `unread` counts, or 0 if there is none.
 	FirstUnreadSeqId uint64 `protobuf:"varint,6,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -13627,7 +13647,7 @@ func (x *MessagePlace) GetSeqId() uint64 {
 // of these counts is a change of the dialog.
 type DialogThreads struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// unread is the part of Dialog.unread that consists of replies.
+	// unread is the part of `Dialog.unread` that consists of replies.
 	Unread uint64 `protobuf:"varint,1,opt,name=unread,proto3" json:"unread,omitempty"`
 	// unread_mentions is the part of Dialog.unread_mentions that consists of replies.
 	UnreadMentions uint64 `protobuf:"varint,2,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
@@ -13636,8 +13656,8 @@ type DialogThreads struct {
 	ReadSeqId uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	// count is the number of followed threads that have unread replies.
 	Count uint64 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
-	// latest holds up to 8 threads with unread replies, those with the latest replies. Their fields timeline and root are
-	// unset.
+	// latest holds up to 8 threads with unread replies, those with the latest replies. Their fields `timeline` and `root`
+	// are unset.
 	Latest        []*Thread `protobuf:"bytes,5,rep,name=latest,proto3" json:"latest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13708,33 +13728,33 @@ func (x *DialogThreads) GetLatest() []*Thread {
 	return nil
 }
 
-// Thread is a user's state in one collapsed thread. Unless ListThreadsRequest.all is set, it is a thread that the user
-// follows and that has unread replies.
+// Thread is a user's state in one collapsed thread. Unless `ListThreadsRequest.all` is set, it is a thread that the
+// user follows and that has unread replies.
 type Thread struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// timeline is the id of the conversation. It is empty in DialogThreads.latest.
+	// timeline is the id of the conversation. It is empty in `DialogThreads.latest`.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// root_seq_id is the SeqId of the message that the thread replies to.
 	RootSeqId uint64 `protobuf:"varint,2,opt,name=root_seq_id,json=rootSeqId,proto3" json:"root_seq_id,omitempty"`
-	// unread counts the replies that the user has not read. It is 0 in a listing with all.
+	// unread counts the replies that the user has not read. It is 0 in a listing with `all`.
 	Unread uint64 `protobuf:"varint,3,opt,name=unread,proto3" json:"unread,omitempty"`
-	// unread_mentions counts the unread replies that mention the user. It is 0 in a listing with all.
+	// unread_mentions counts the unread replies that mention the user. It is 0 in a listing with `all`.
 	UnreadMentions uint64 `protobuf:"varint,4,opt,name=unread_mentions,json=unreadMentions,proto3" json:"unread_mentions,omitempty"`
-	// first_unread_seq_id is the SeqId of the oldest unread reply. It is 0 in a listing with all.
+	// first_unread_seq_id is the SeqId of the oldest unread reply. It is 0 in a listing with `all`.
 	FirstUnreadSeqId uint64 `protobuf:"varint,5,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
-	// last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with all.
+	// last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with `all`.
 	LastSeqId uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// active_at is the server time of the newest unread reply. It has no meaning in a listing with all.
+	// active_at is the server time of the newest unread reply. It has no meaning in a listing with `all`.
 	ActiveAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
 	// root is the message that the thread replies to. It is set only if the request has with_previews. It is absent if
 	// the user cannot see the message, or if the message is archived or withheld, but the replies can still be read.
 	Root *Message `protobuf:"bytes,8,opt,name=root,proto3" json:"root,omitempty"`
 	// read_seq_id is the user's read mark in the thread: replies up to this SeqId do not count as unread. It is set only
-	// in a listing with all.
+	// in a listing with `all`.
 	ReadSeqId uint64 `protobuf:"varint,9,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
-	// following is true if the user follows the thread. It is set only in a listing with all.
+	// following is true if the user follows the thread. It is set only in a listing with `all`.
 	Following bool `protobuf:"varint,10,opt,name=following,proto3" json:"following,omitempty"`
-	// left is true if the user has chosen to stop following the thread. It is set only in a listing with all.
+	// left is true if the user has chosen to stop following the thread. It is set only in a listing with `all`.
 	Left bool `protobuf:"varint,11,opt,name=left,proto3" json:"left,omitempty"`
 	// next_mention_seq_id is the SeqId of the oldest unread reply that mentions the user, or 0 if there is none.
 	NextMentionSeqId uint64 `protobuf:"varint,12,opt,name=next_mention_seq_id,json=nextMentionSeqId,proto3" json:"next_mention_seq_id,omitempty"`
@@ -13864,8 +13884,8 @@ type ListThreadsRequest struct {
 	// prefix restricts the list to the conversations whose ids begin with it. Without it, the list covers all of the
 	// user's conversations.
 	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// timeline restricts the list to the conversation with this id. It is required with all. Without it, the list covers
-	// all conversations with the prefix.
+	// timeline restricts the list to the conversation with this id. It is required with `all`. Without it, the list
+	// covers all conversations with the prefix.
 	Timeline string `protobuf:"bytes,3,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// page_size is the largest number of threads in the page. The default is 20, and the maximum is 100.
 	PageSize uint32 `protobuf:"varint,4,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
@@ -13874,13 +13894,13 @@ type ListThreadsRequest struct {
 	PageToken string `protobuf:"bytes,5,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,6,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// with_previews adds to each thread its root message. Without it, Thread.root is absent.
+	// with_previews adds to each thread its root message. Without it, `Thread.root` is absent.
 	WithPreviews bool `protobuf:"varint,7,opt,name=with_previews,json=withPreviews,proto3" json:"with_previews,omitempty"`
 	// max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first thread
 	// that exceeds the limit is still returned.
 	MaxBytes uint32 `protobuf:"varint,8,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	// all lists every thread that the user follows, has left or has marked as read, in ascending order of the roots and
-	// without counts. It requires timeline. Without it, the call lists only followed threads with unread replies.
+	// without counts. It requires `timeline`. Without it, the call lists only followed threads with unread replies.
 	All           bool `protobuf:"varint,9,opt,name=all,proto3" json:"all,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13981,7 +14001,7 @@ func (x *ListThreadsRequest) GetAll() bool {
 
 type ListThreadsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// threads holds the page, the thread with the latest reply first. With all, it is in ascending order of the roots
+	// threads holds the page, the thread with the latest reply first. With `all`, it is in ascending order of the roots
 	// instead.
 	Threads []*Thread `protobuf:"bytes,1,rep,name=threads,proto3" json:"threads,omitempty"`
 	// next_page_token is the opaque page_token of the next page. It is empty on the last page.
@@ -14059,10 +14079,10 @@ type UpdateBlocksRequest struct {
 	// caller needs the verb append-as on the timeline settings/USER.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// block lists other users to block. A user who is already blocked is no error. One call needs 1 to 100 distinct users
-	// in block and unblock together, and a user can block at most 1,000 in total.
+	// in `block` and `unblock` together, and a user can block at most 1,000 in total.
 	Block []string `protobuf:"bytes,2,rep,name=block,proto3" json:"block,omitempty"`
 	// unblock lists other users to unblock. A user who is not blocked is no error. One call needs 1 to 100 distinct users
-	// in block and unblock together.
+	// in `block` and `unblock` together.
 	Unblock       []string `protobuf:"bytes,3,rep,name=unblock,proto3" json:"unblock,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -14389,8 +14409,8 @@ func (x *Consistency_Session) GetPosition() []byte {
 // Local selects a read of the node's own data.
 type Consistency_Local struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// max_staleness_millis fails the read with STALE if the node's data may be more than this many milliseconds old. A
-	// leader first tries to confirm with a quorum that it is up to date. Without it, data of any age is accepted.
+	// max_staleness_millis fails the read with `STALE` if the node's data may be more than this many milliseconds old.
+	// A leader first tries to confirm with a quorum that it is up to date. Without it, data of any age is accepted.
 	MaxStalenessMillis *uint64 `protobuf:"varint,1,opt,name=max_staleness_millis,json=maxStalenessMillis,proto3,oneof" json:"max_staleness_millis,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache

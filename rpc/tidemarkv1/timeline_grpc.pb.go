@@ -71,8 +71,7 @@ const (
 // participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
 // a grant gives to a caller. See docs/reference/glossary.md for all terms.
 //
-// In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
-// one of several alternatives.
+// A field that is one of several alternatives counts as set even if its value is 0, false or empty.
 //
 // An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
 // docs/errors.md says whether the call took effect and whether to retry.
@@ -81,7 +80,7 @@ const (
 // is no longer in the history of that position, as after a restore, the call fails with HISTORY_CHANGED and changes
 // nothing.
 type TimelineServiceClient interface {
-	// Append adds one message to the end of a timeline. It is idempotent: a retry with the same timeline and message_id
+	// Append adds one message to the end of a timeline. It is idempotent: a retry with the same `timeline` and message_id
 	// returns the first result, and adds nothing.
 	Append(ctx context.Context, in *AppendRequest, opts ...grpc.CallOption) (*AppendResponse, error)
 	// Read returns one page of a timeline. By default, a forward read returns every entry, including the entries that
@@ -94,10 +93,10 @@ type TimelineServiceClient interface {
 	// Tail streams the entries of timelines as they are appended, each once and in order. One stream carries many
 	// subscriptions. Any node serves the stream from the data that it has applied. After a failure, subscribe again on
 	// any node, after the last SeqId received. The stream lasts until the client ends it, or until the node stops and
-	// ends it with STOPPING.
+	// ends it with `STOPPING`.
 	Tail(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[TailRequest, TailResponse], error)
 	// Ack moves a reader's cursors, which record how far the reader has received and read each timeline. The reader's
-	// first Ack in a timeline creates the cursor. Without rewind, marks only move forward, so the call is idempotent.
+	// first Ack in a timeline creates the cursor. Without `rewind`, marks only move forward, so the call is idempotent.
 	Ack(ctx context.Context, in *AckRequest, opts ...grpc.CallOption) (*AckResponse, error)
 	// AppendBatch adds up to 1,024 messages, of up to 4 MiB together, and returns a result for each in the same order.
 	AppendBatch(ctx context.Context, in *AppendBatchRequest, opts ...grpc.CallOption) (*AppendBatchResponse, error)
@@ -118,13 +117,13 @@ type TimelineServiceClient interface {
 	Explain(ctx context.Context, in *ExplainRequest, opts ...grpc.CallOption) (*ExplainResponse, error)
 	// Revise edits a message, or redacts it, which removes its content for good. Reads then return the newest content at
 	// the message's original SeqId. The call also appends a revision entry to the timeline and to the recipients'
-	// inboxes, from which readers learn of the change. It is idempotent: a retry with the same timeline and message_id
+	// inboxes, from which readers learn of the change. It is idempotent: a retry with the same `timeline` and message_id
 	// returns the first result. See docs/reference/calls.md for the rules.
 	Revise(ctx context.Context, in *ReviseRequest, opts ...grpc.CallOption) (*ReviseResponse, error)
 	// Changes streams the change feed: the changes of all timelines, each once and in the order of the Raft log. Any node
 	// serves the stream from the data that it has applied. Positions are the same on all nodes, so after a failure, call
 	// any node with the position of the last change that you processed. The stream lasts until the client ends it, or
-	// until the node stops and ends it with STOPPING.
+	// until the node stops and ends it with `STOPPING`.
 	Changes(ctx context.Context, in *ChangesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ChangesResponse], error)
 	// DeleteCursors deletes a reader's cursors in some timelines, so that retention policies and counts ignore that
 	// reader. It is idempotent. It fails with INVALID_ARGUMENT if the reader is a participant of one of the timelines:
@@ -182,7 +181,7 @@ type TimelineServiceClient interface {
 	// UpdateTimeline changes the attributes of a timeline, and creates the timeline if it does not exist.
 	UpdateTimeline(ctx context.Context, in *UpdateTimelineRequest, opts ...grpc.CallOption) (*UpdateTimelineResponse, error)
 	// Trim removes the oldest entries of a timeline. One call does a limited amount of work, so repeat the call until
-	// trimmed is 0.
+	// `trimmed` is 0.
 	Trim(ctx context.Context, in *TrimRequest, opts ...grpc.CallOption) (*TrimResponse, error)
 	// DeleteTimeline deletes a timeline with its messages, cursors, participants, recipient set and attributes. Reads
 	// then fail with TIMELINE_NOT_FOUND. A later append creates the timeline again and continues after its last SeqId, so
@@ -608,8 +607,7 @@ func (c *timelineServiceClient) ListTimelines(ctx context.Context, in *ListTimel
 // participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
 // a grant gives to a caller. See docs/reference/glossary.md for all terms.
 //
-// In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
-// one of several alternatives.
+// A field that is one of several alternatives counts as set even if its value is 0, false or empty.
 //
 // An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
 // docs/errors.md says whether the call took effect and whether to retry.
@@ -618,7 +616,7 @@ func (c *timelineServiceClient) ListTimelines(ctx context.Context, in *ListTimel
 // is no longer in the history of that position, as after a restore, the call fails with HISTORY_CHANGED and changes
 // nothing.
 type TimelineServiceServer interface {
-	// Append adds one message to the end of a timeline. It is idempotent: a retry with the same timeline and message_id
+	// Append adds one message to the end of a timeline. It is idempotent: a retry with the same `timeline` and message_id
 	// returns the first result, and adds nothing.
 	Append(context.Context, *AppendRequest) (*AppendResponse, error)
 	// Read returns one page of a timeline. By default, a forward read returns every entry, including the entries that
@@ -631,10 +629,10 @@ type TimelineServiceServer interface {
 	// Tail streams the entries of timelines as they are appended, each once and in order. One stream carries many
 	// subscriptions. Any node serves the stream from the data that it has applied. After a failure, subscribe again on
 	// any node, after the last SeqId received. The stream lasts until the client ends it, or until the node stops and
-	// ends it with STOPPING.
+	// ends it with `STOPPING`.
 	Tail(grpc.BidiStreamingServer[TailRequest, TailResponse]) error
 	// Ack moves a reader's cursors, which record how far the reader has received and read each timeline. The reader's
-	// first Ack in a timeline creates the cursor. Without rewind, marks only move forward, so the call is idempotent.
+	// first Ack in a timeline creates the cursor. Without `rewind`, marks only move forward, so the call is idempotent.
 	Ack(context.Context, *AckRequest) (*AckResponse, error)
 	// AppendBatch adds up to 1,024 messages, of up to 4 MiB together, and returns a result for each in the same order.
 	AppendBatch(context.Context, *AppendBatchRequest) (*AppendBatchResponse, error)
@@ -655,13 +653,13 @@ type TimelineServiceServer interface {
 	Explain(context.Context, *ExplainRequest) (*ExplainResponse, error)
 	// Revise edits a message, or redacts it, which removes its content for good. Reads then return the newest content at
 	// the message's original SeqId. The call also appends a revision entry to the timeline and to the recipients'
-	// inboxes, from which readers learn of the change. It is idempotent: a retry with the same timeline and message_id
+	// inboxes, from which readers learn of the change. It is idempotent: a retry with the same `timeline` and message_id
 	// returns the first result. See docs/reference/calls.md for the rules.
 	Revise(context.Context, *ReviseRequest) (*ReviseResponse, error)
 	// Changes streams the change feed: the changes of all timelines, each once and in the order of the Raft log. Any node
 	// serves the stream from the data that it has applied. Positions are the same on all nodes, so after a failure, call
 	// any node with the position of the last change that you processed. The stream lasts until the client ends it, or
-	// until the node stops and ends it with STOPPING.
+	// until the node stops and ends it with `STOPPING`.
 	Changes(*ChangesRequest, grpc.ServerStreamingServer[ChangesResponse]) error
 	// DeleteCursors deletes a reader's cursors in some timelines, so that retention policies and counts ignore that
 	// reader. It is idempotent. It fails with INVALID_ARGUMENT if the reader is a participant of one of the timelines:
@@ -719,7 +717,7 @@ type TimelineServiceServer interface {
 	// UpdateTimeline changes the attributes of a timeline, and creates the timeline if it does not exist.
 	UpdateTimeline(context.Context, *UpdateTimelineRequest) (*UpdateTimelineResponse, error)
 	// Trim removes the oldest entries of a timeline. One call does a limited amount of work, so repeat the call until
-	// trimmed is 0.
+	// `trimmed` is 0.
 	Trim(context.Context, *TrimRequest) (*TrimResponse, error)
 	// DeleteTimeline deletes a timeline with its messages, cursors, participants, recipient set and attributes. Reads
 	// then fail with TIMELINE_NOT_FOUND. A later append creates the timeline again and continues after its last SeqId, so

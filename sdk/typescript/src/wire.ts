@@ -5,8 +5,8 @@
 
 /**
  * DeviceFrame is a request from a device to a gateway; see docs/reference/gateway.md. The gateway handles requests in
- * order, and gives each one answer. An ack may wait 30 ms to be batched with those of other devices. Later acks,
- * appends and signals begin meanwhile, and are answered after it.
+ * order, and gives each one answer. An ack may wait 30 ms to be batched with other writes, and longer while many
+ * devices acknowledge at once. Later acks, appends and signals begin meanwhile, and are answered after it.
  *
  * At most 32 requests, with 1 MiB together, may be unanswered. More end the session. In version 2 of the protocol,
  * which adds the extensions, the limit is 64 requests. Reports, and in version 2 signals with the id 0, get no answer
@@ -19,52 +19,52 @@ export interface DeviceFrame {
    */
   id?: string;
   /**
-   * hello signs the device in, and must be the first request of a session. The answer is welcome. Until that arrives,
-   * a frame may have at most 64 KiB.
+   * hello signs the device in, and must be the first request of a session. The answer is `welcome`. Until that
+   * arrives, a frame may have at most 64 KiB.
    */
   hello?: Hello;
   /**
-   * ping keeps the session alive. The answer is pong, which does not wait for the answers to earlier requests. The
+   * ping keeps the session alive. The answer is `pong`, which does not wait for the answers to earlier requests. The
    * gateway drops the pong while the device is behind in reading.
    */
   ping?: Ping;
   /**
-   * renew is a new token of the same user, which replaces the session's token. The answer is welcome. If the request
-   * fails, the old token stays in use.
+   * renew is a new token of the same user, which replaces the session's token. The answer is `welcome`. If the
+   * request fails, the old token stays in use.
    */
   renew?: string;
-  /** subscribe starts subscriptions to timelines. The answer is done. */
+  /** subscribe starts subscriptions to timelines. The answer is `done`. */
   subscribe?: Subscribe;
   /**
-   * unsubscribe is the id of a timeline whose subscription ends. The answer is done, and no frame of that
+   * unsubscribe is the id of a timeline whose subscription ends. The answer is `done`, and no frame of that
    * subscription follows it.
    */
   unsubscribe?: string;
-  /** append calls Append with the device's token. The answer is append. */
+  /** append calls Append with the device's token. The answer is `append`. */
   append?: AppendRequest;
-  /** ack calls Ack with the device's token. The answer is ack. */
+  /** ack calls Ack with the device's token. The answer is `ack`. */
   ack?: AckRequest;
-  /** sync calls Sync with the device's token. The answer is sync, with at most 256 KiB or a single message. */
+  /** sync calls Sync with the device's token. The answer is `sync`, with at most 256 KiB or a single message. */
   sync?: SyncRequest;
   /**
-   * revise calls Revise with the device's token. The answer is revise. An edit always replaces the whole content, as
-   * if replace were set, so the device must merge changes itself.
+   * revise calls Revise with the device's token. The answer is `revise`. An edit always replaces the whole content,
+   * as if `replace` were set, so the device must merge changes itself.
    */
   revise?: ReviseRequest;
-  /** read calls Read with the device's token. The answer is read, with at most 256 KiB or a single message. */
+  /** read calls Read with the device's token. The answer is `read`, with at most 256 KiB or a single message. */
   read?: ReadRequest;
-  /** verify calls Verify with the device's token. The answer is verify. */
+  /** verify calls Verify with the device's token. The answer is `verify`. */
   verify?: VerifyRequest;
   /** list_cursors calls ListCursors with the device's token. The answer is list_cursors, with at most 400 cursors. */
   list_cursors?: ListCursorsRequest;
   /**
-   * signal calls Signal with the device's token. The answer is signalled. In version 2, a signal with the id 0 gets
+   * signal calls Signal with the device's token. The answer is `signalled`. In version 2, a signal with the id 0 gets
    * no answer.
    */
   signal?: SignalRequest;
   /**
    * watch replaces the set of users and timelines whose presence and receipts the session receives. The answer is
-   * done.
+   * `done`.
    */
   watch?: Watch;
   /** set_participants calls SetParticipants with the device's token. The answer is set_participants. */
@@ -89,7 +89,7 @@ export interface DeviceFrame {
   /** count_tags calls CountTags with the device's token. The answer is count_tags. */
   count_tags?: CountTagsRequest;
   /**
-   * open subscribes to a conversation that is on the device's screen. The answer is opened. The field needs version
+   * open subscribes to a conversation that is on the device's screen. The answer is `opened`. The field needs version
    * 2.
    */
   open?: Open;
@@ -103,31 +103,31 @@ export interface DeviceFrame {
   /** list_blocks calls ListBlocks with the device's token. The answer is list_blocks. */
   list_blocks?: ListBlocksRequest;
   /**
-   * search calls Search with the device's token, and fails unless Welcome.searches is true. The answer is search.
+   * search calls Search with the device's token, and fails unless `Welcome.searches` is true. The answer is `search`.
    * Later requests do not wait for a search, and may be answered first.
    */
   search?: SearchRequest;
   /**
-   * checkpoint returns the number of a GatewayFrame.checkpoint that the device has read, which lets the gateway send
-   * more backlog. Send it at once, in a frame with the id 0. It gets no answer, and needs version 2.
+   * checkpoint returns the number of a `GatewayFrame.checkpoint` that the device has read, which lets the gateway
+   * send more backlog. Send it at once, in a frame with the id 0. It gets no answer, and needs version 2.
    */
   checkpoint?: string;
   /**
-   * accept_withheld lets the answer to a sync or a read contain withheld messages, which have expired and come without
-   * their content. If it is false, such a request fails with WITHHELD. Set it only after that failure, because it makes
-   * the request more costly for the gateway.
+   * accept_withheld lets the answer to a `sync` or a `read` contain withheld messages, which have expired and come
+   * without their content. If it is false, such a request fails with `WITHHELD`. Set it only after that failure,
+   * because it makes the request more costly for the gateway.
    */
   accept_withheld?: boolean;
   /**
    * frames holds up to 64 further requests of the same user action, each with its own id. They follow this frame's
-   * request, and must not have frames, report or history themselves. Consecutive reads, subscribes and opens among them
-   * share one read at one node. The field is optional, and needs version 2.
+   * request, and must not have `frames`, `report` or `history` themselves. Up to 16 consecutive reads, subscribes and
+   * opens share one read at one node. The field is optional, and needs version 2.
    */
   frames?: DeviceFrame[];
   /**
    * report raises the device's delivered marks and its user's read marks, before the frame's requests are handled. The
-   * gateway confirms it by GatewayFrame.confirmed, not by an answer. The field is optional, needs version 2, and must
-   * not be in the same frame as a hello.
+   * gateway confirms it by `GatewayFrame.confirmed`, not by an answer. The field is optional, needs version 2, and must
+   * not be in the same frame as a `hello`.
    */
   report?: Report;
   /**
@@ -144,7 +144,7 @@ export interface DeviceFrame {
    */
   after?: string;
   /**
-   * accept_echo lets the answer to this frame's append carry an echo in place of a separate copy of the message. The
+   * accept_echo lets the answer to this frame's append carry an `echo` in place of a separate copy of the message. The
    * append must have the attribute tidemark.salt. The answer may then wait 100 ms for the echo, and later answers may
    * overtake it. The field needs version 2. If it is false, the device receives its own message like any other.
    */
@@ -163,29 +163,29 @@ export interface DeviceFrame {
 export interface GatewayFrame {
   /** id is the id of the request that the frame answers. It is 0 in an update. */
   id?: string;
-  /** welcome answers a hello or a renew. */
+  /** welcome answers a `hello` or a `renew`. */
   welcome?: Welcome;
-  /** pong answers a ping. */
+  /** pong answers a `ping`. */
   pong?: Pong;
-  /** done answers a successful request that has no result, such as subscribe, unsubscribe or watch. */
+  /** done answers a successful request that has no result, such as `subscribe`, `unsubscribe` or `watch`. */
   done?: Done;
   /** problem answers any request that has failed. */
   problem?: Problem;
-  /** append answers an append with the response of Append. */
+  /** append answers an `append` with the response of Append. */
   append?: AppendResponse;
-  /** ack answers an ack with the response of Ack. */
+  /** ack answers an `ack` with the response of Ack. */
   ack?: AckResponse;
-  /** sync answers a sync with the response of Sync. */
+  /** sync answers a `sync` with the response of Sync. */
   sync?: SyncResponse;
-  /** revise answers a revise with the response of Revise. */
+  /** revise answers a `revise` with the response of Revise. */
   revise?: ReviseResponse;
-  /** read answers a read with the response of Read. */
+  /** read answers a `read` with the response of Read. */
   read?: ReadResponse;
-  /** verify answers a verify with the response of Verify. */
+  /** verify answers a `verify` with the response of Verify. */
   verify?: VerifyResponse;
   /** list_cursors answers a list_cursors with the response of ListCursors. */
   list_cursors?: ListCursorsResponse;
-  /** signalled answers a signal with the response of Signal. */
+  /** signalled answers a `signal` with the response of Signal. */
   signalled?: SignalResponse;
   /** set_participants answers a set_participants with the response of SetParticipants. */
   set_participants?: SetParticipantsResponse;
@@ -199,7 +199,7 @@ export interface GatewayFrame {
   sync_dialogs?: SyncDialogsResponse;
   /** count_tags answers a count_tags with the response of CountTags. */
   count_tags?: CountTagsResponse;
-  /** opened answers an open. */
+  /** opened answers an `open`. */
   opened?: Opened;
   /** list_threads answers a list_threads with the response of ListThreads. */
   list_threads?: ListThreadsResponse;
@@ -207,7 +207,7 @@ export interface GatewayFrame {
   update_blocks?: UpdateBlocksResponse;
   /** list_blocks answers a list_blocks with the response of ListBlocks. */
   list_blocks?: ListBlocksResponse;
-  /** search answers a search with the response of Search. */
+  /** search answers a `search` with the response of Search. */
   search?: SearchResponse;
   /**
    * messages delivers the next messages of one subscribed timeline. They continue from the start of the subscription,
@@ -219,7 +219,7 @@ export interface GatewayFrame {
   caught_up?: TimelineMark;
   /**
    * head says that the timeline has messages up to the given SeqId that the gateway did not send. The device reads
-   * too slowly, or a message has expired and is withheld. Fetch the missing messages with sync.
+   * too slowly, or a message has expired and is withheld. Fetch the missing messages with `sync`.
    */
   head?: TimelineMark;
   /**
@@ -257,7 +257,7 @@ export interface GatewayFrame {
   /**
    * dialogs_changed asks the device to send sync_dialogs again, and arrives only after the session's first
    * sync_dialogs. It is never lost, but one frame can stand for many changes. The gateway may omit it for a message
-   * that arrives through the inbox, and for the session's own ack or update_dialogs.
+   * that arrives through the inbox, and for the session's own `ack` or update_dialogs.
    */
   dialogs_changed?: DialogsChanged;
   /** report_failed says that all or part of a report has failed. */
@@ -270,7 +270,7 @@ export interface GatewayFrame {
   confirmed?: string;
   /**
    * coming_bytes announces the size of the next frame in bytes, before compression. It arrives only if
-   * Hello.announce_large is set, and never inside frames.
+   * Hello.announce_large is set, and never inside `frames`.
    */
   coming_bytes?: number;
   /** reacted delivers the new reaction counts of an open conversation that sets without_reactions. */
@@ -281,9 +281,9 @@ export interface GatewayFrame {
    */
   receipt_counts?: ReceiptCounts;
   /**
-   * checkpoint is a number that the device must return at once in DeviceFrame.checkpoint, or its backlogs pause. It
+   * checkpoint is a number that the device must return at once in `DeviceFrame.checkpoint`, or its backlogs pause. It
    * arrives only if the device has asked for credit, the flow control described in docs/reference/gateway.md. It
-   * never arrives inside frames.
+   * never arrives inside `frames`.
    */
   checkpoint?: string;
   /**
@@ -346,7 +346,7 @@ export interface Ping {
 
 /**
  * Subscribe starts subscriptions to timelines. Each subscription that is refused gets a frame "ended", and the request
- * as a whole is still answered by done.
+ * as a whole is still answered by `done`.
  */
 export interface Subscribe {
   /**
@@ -369,7 +369,7 @@ export interface AppendRequest {
    */
   message_id?: string;
   /**
-   * sender names the user, or USER#DEVICE, who sends the message, in at most 255 bytes. A message is never unread for
+   * sender names the user, or `USER#DEVICE`, who sends the message, in at most 255 bytes. A message is never unread for
    * its sender's user. Without this field, the message has no sender, which needs the verb append-as; see
    * docs/reference/access.md.
    */
@@ -383,9 +383,9 @@ export interface AppendRequest {
   payload?: string;
   /**
    * attributes holds optional key-value pairs, with at most 4 KiB of keys and values together. Keys must not be empty.
-   * The key tidemark.tags holds the message's tags; see docs/reference/tags.md. In a conversation, the cluster adds
-   * tidemark.salt if it is missing and fits: random bytes that keep readers from guessing a redacted text from its
-   * hash.
+   * The key tidemark.tags holds the message's tags, separated by line feeds; see docs/reference/tags.md. In a
+   * conversation, the cluster adds tidemark.salt if it is missing and fits: random bytes that keep readers from
+   * guessing a redacted text from its hash.
    */
   attributes?: Record<string, string>;
   /**
@@ -395,16 +395,17 @@ export interface AppendRequest {
   client_time?: string;
   /**
    * expected_last_seq_id makes the append conditional: it fails with SEQUENCE_CONFLICT unless the timeline's last SeqId
-   * has this value. 0 matches a timeline that does not exist or has never had an entry. Without it, the append is
-   * unconditional.
+   * has this value. 0 matches a timeline that does not exist, was deleted or has never had an entry. Without it, the
+   * append is unconditional.
    */
   expected_last_seq_id?: string;
   /**
    * fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
-   * goes to the timeline's recipient set. With always_fan_out, or if the call has only a participant's permissions, a
-   * conversation's set gets the message whatever this field says. Otherwise a conversation's set gets the message only
-   * if this field asks for it, and so does a set that has not changed since an upgrade; see docs/operate/upgrade.md. A
-   * retry never delivers again, even if this field or the set has changed.
+   * goes to the timeline's recipient set. A conversation follows its setting always_fan_out instead, which is on by
+   * default: if it is on, the set gets every message, and if it is off, only the messages that set `FanOut.recipients`.
+   * A call with only a participant's permissions always delivers to the set. A set that has not changed since an
+   * upgrade gets only the messages that ask for it; see docs/operate/upgrade.md. A retry never delivers again, even if
+   * this field or the set has changed.
    */
   fan_out?: FanOut;
   /**
@@ -420,7 +421,7 @@ export interface AppendRequest {
   timer_seconds?: number;
   /**
    * expires_at gives an absolute expiry time, for a message that is sent again after a restore. If the time has passed,
-   * the append fails with REDACTED. It cannot be combined with timer_seconds. Without it, timer_seconds or the
+   * the append fails with `REDACTED`. It cannot be combined with timer_seconds. Without it, timer_seconds or the
    * timeline's timer decides.
    */
   expires_at?: string;
@@ -434,9 +435,10 @@ export interface AppendRequest {
 
 export interface AckRequest {
   /**
-   * reader names the owner of the cursors: a user, or USER#DEVICE, in 1 to 255 bytes of UTF-8 without control
-   * characters. It is required, and must not be a former participant. A participant's devices share one read mark and
-   * one floor, which any of them can raise. Only the delivered mark belongs to the device.
+   * reader names the owner of the cursors: a user, or `USER#DEVICE`, in 1 to 255 bytes of UTF-8 without control
+   * characters. It is required. A former participant of a timeline is refused there with PERMISSION_DENIED. A
+   * participant's devices share one read mark and one floor, which any of them can raise. Only the delivered mark
+   * belongs to the device.
    */
   reader?: string;
   /**
@@ -446,22 +448,23 @@ export interface AckRequest {
   items?: AckItem[];
   /**
    * rewind sets each given mark to exactly the given value, even a lower one, for example to mark messages as unread. A
-   * value of 0 clears the mark. A delivered mark below the read mark lowers the read mark too. For a participant's
-   * device, a rewind changes only the delivered mark. Without it, marks only rise.
+   * value of 0 clears the mark. A delivered mark below the read mark lowers the read mark too. Under the name of a
+   * participant's device, `USER#DEVICE`, a rewind changes only the delivered mark: give the user's name to lower the
+   * read mark or the floor. Without it, marks only rise.
    */
   rewind?: boolean;
   /**
    * partial_success applies the valid items even if others fail, for example because their timeline was deleted, and
-   * reports those in failed. Without it, one failed item fails the call.
+   * reports those in `failed`. Without it, one failed item fails the call.
    */
   partial_success?: boolean;
 }
 
 export interface SyncRequest {
   /**
-   * reader names the user, or USER#DEVICE, for whom the caller syncs. In a conversation, the call returns only what
-   * that user's own token would get. It is required with acks, with from_cursor, and if have is empty. Without it, the
-   * call uses the caller's own permissions, and returns no cursors.
+   * reader names the user, or `USER#DEVICE`, for whom the caller syncs. In a conversation, the call returns only what
+   * that user's own token would get. It is required with `acks`, with from_cursor, and if `have` is empty. Without it,
+   * the call uses the caller's own permissions, and returns no cursors.
    */
   reader?: string;
   /**
@@ -472,8 +475,9 @@ export interface SyncRequest {
   have?: SyncPosition[];
   /**
    * acks moves the reader's cursors before anything is read, usually to acknowledge the previous Sync. It takes up to
-   * 1,024 items for distinct timelines. If an item fails, none is applied and the call fails, unless partial_success is
-   * set. If the read fails afterwards, the acknowledgements stand. Without it, no cursor moves.
+   * 1,024 items for distinct timelines. An item fails with `DIVERGED` if the digests in `have` differ from its
+   * timeline. If an item fails, none is applied and the call fails, unless partial_success is set. If the read fails
+   * afterwards, the acknowledgements stand. Without it, no cursor moves.
    */
   acks?: AckItem[];
   /**
@@ -487,11 +491,11 @@ export interface SyncRequest {
   consistency?: Consistency;
   /**
    * page_token continues with the reader's next 10,000 timelines: give the next_page_token of the previous response. It
-   * cannot be combined with have. Without it, the call starts with the reader's first timeline.
+   * cannot be combined with `have`. Without it, the call starts with the reader's first timeline.
    */
   page_token?: string;
   /**
-   * partial_success lets the call continue if some items of acks fail, and reports those in failed_acks. Without it,
+   * partial_success lets the call continue if some items of `acks` fail, and reports those in failed_acks. Without it,
    * one failed item fails the call.
    */
   partial_success?: boolean;
@@ -518,16 +522,17 @@ export interface ReviseRequest {
    */
   message_id?: string;
   /**
-   * sender names the user, or USER#DEVICE, who makes the revision, in at most 255 bytes. The message keeps its own
+   * sender names the user, or `USER#DEVICE`, who makes the revision, in at most 255 bytes. The message keeps its own
    * sender. Without it, the revision entry has no sender, except that a redaction by the verb moderate can get the
    * caller's name.
    */
   sender?: string;
-  /** content edits the message. Editing a redacted message fails with REDACTED. */
+  /** content edits the message. Editing a redacted message fails with `REDACTED`. */
   content?: RevisedContent;
   /**
    * redact removes the type, payload and attributes of the message and of all its revisions for good. If set, it must
-   * be true. See docs/concepts/deletion.md for when the content leaves the disks.
+   * be true. Redacting a message again under a new message_id fails with `REDACTED`. See docs/concepts/deletion.md
+   * for when the content leaves the disks.
    */
   redact?: boolean;
 }
@@ -564,7 +569,10 @@ export interface ReadRequest {
    * MESSAGE_NOT_FOUND.
    */
   around_message_id?: string;
-  /** to_seq_id ends the read at this SeqId, inclusive. It must be at least 1. */
+  /**
+   * to_seq_id ends the read at this SeqId, inclusive. It must be at least 1, and must not precede the start in the
+   * direction of the read.
+   */
   to_seq_id?: string;
   /**
    * to_time ends the read at this server time, inclusive. A forward read ends at the last entry at or before the
@@ -600,7 +608,7 @@ export interface ReadRequest {
    */
   exclude_to?: boolean;
   /**
-   * without_redacted leaves out redacted messages, which then do not count against limit. The revision entries of the
+   * without_redacted leaves out redacted messages, which then do not count against `limit`. The revision entries of the
    * redactions stay, unless the read has or implies messages_only. Without it, a redacted message is returned with
    * empty content.
    */
@@ -611,12 +619,12 @@ export interface ReadRequest {
    * messages_only returns only the messages that a chat screen shows, and leaves out reactions and revision entries. An
    * edited message has its newest content, a redacted message stays without content, and an expired message stays only
    * as the root of a thread with replies. It cannot be combined with without_content. Without it, a forward read
-   * returns all kinds of entries. A backward read implies it, unless the read has tags, with_previous_digests or
+   * returns all kinds of entries. A backward read implies it, unless the read has `tags`, with_previous_digests or
    * without_content.
    */
   messages_only?: boolean;
   /**
-   * sender returns only the entries that this user sent, or that one device sent if it has the form USER#DEVICE. That
+   * sender returns only the entries that this user sent, or that one device sent if it has the form `USER#DEVICE`. That
    * includes the user's edits and reactions, unless the read has or implies messages_only. Without it, the page has the
    * entries of all senders.
    */
@@ -627,16 +635,17 @@ export interface ReadRequest {
    */
   max_bytes?: number;
   /**
-   * direction says whether the page extends from its start towards newer or older entries. Without it, the read goes
-   * backward with before_seq_id or newest, and forward otherwise.
+   * direction says whether the page extends from its start towards newer or older entries. It must not be forward with
+   * before_seq_id or `newest`. Without it, the read goes backward with before_seq_id or `newest`, and forward
+   * otherwise.
    */
   direction?: Direction;
   /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
   /**
-   * reader names the user, or USER#DEVICE, for whom the caller reads. In a conversation, the call returns only what
+   * reader names the user, or `USER#DEVICE`, for whom the caller reads. In a conversation, the call returns only what
    * that user's own token would get. The page has nothing before the reader's floor, the mark that hides earlier
-   * entries from that reader. It is required with ack. Without it, the call uses the caller's own permissions, and no
+   * entries from that reader. It is required with `ack`. Without it, the call uses the caller's own permissions, and no
    * floor applies.
    */
   reader?: string;
@@ -649,7 +658,7 @@ export interface ReadRequest {
   /**
    * without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
    * zeros. The verb inspect then suffices, unless the request names a reader. It cannot be combined with messages_only,
-   * tags, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
+   * `tags`, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
    * messages come with their content.
    */
   without_content?: boolean;
@@ -660,19 +669,19 @@ export interface ReadRequest {
    */
   tags?: string[];
   /**
-   * without_reactions leaves out the messages that add or remove a reaction. It cannot be combined with tags or
+   * without_reactions leaves out the messages that add or remove a reaction. It cannot be combined with `tags` or
    * without_content. Without it, the page includes reactions, unless the read has or implies messages_only.
    */
   without_reactions?: boolean;
   /**
-   * without_replies leaves out the messages that reply in a thread. It cannot be combined with tags or without_content.
-   * Without it, the page includes replies.
+   * without_replies leaves out the messages that reply in a thread. It cannot be combined with `tags` or
+   * without_content. Without it, the page includes replies.
    */
   without_replies?: boolean;
   /**
-   * with_summaries fills summaries in the response with each message's counts of reactions and replies, as seen by the
-   * reader's user, or by the caller if there is no reader. It cannot be combined with without_content. Without it,
-   * summaries is empty.
+   * with_summaries fills `summaries` in the response with each message's counts of reactions and replies, as seen by
+   * the reader's user, or by the caller if there is no reader. It cannot be combined with without_content. Without it,
+   * `summaries` is empty.
    */
   with_summaries?: boolean;
   /**
@@ -704,18 +713,18 @@ export interface ListCursorsRequest {
   /** timeline lists the cursors of all readers of this timeline. */
   timeline?: string;
   /**
-   * reader lists the cursors of this user, or USER#DEVICE, in all timelines that the caller may see, each with its
+   * reader lists the cursors of this user, or `USER#DEVICE`, in all timelines that the caller may see, each with its
    * unread count.
    */
   reader?: string;
   /**
-   * read_at_least returns only the cursors whose read mark is at or after this SeqId, and requires timeline. In a
+   * read_at_least returns only the cursors whose read mark is at or after this SeqId, and requires `timeline`. In a
    * conversation, the result is the users who have read that message: it leaves out devices, and cursors whose
    * from_seq_id is after the message. With 0, no cursor is left out.
    */
   read_at_least?: string;
   /**
-   * count_only returns the number of matching cursors in count, and no cursors. It requires timeline, and cannot be
+   * count_only returns the number of matching cursors in `count`, and no cursors. It requires `timeline`, and cannot be
    * combined with page_token. Without it, the call returns cursors.
    */
   count_only?: boolean;
@@ -735,24 +744,25 @@ export interface ListCursorsRequest {
   order?: CursorOrder;
   /**
    * timelines returns the reader's cursors in only these timelines, up to 1,000 distinct ones, on one page. Where the
-   * reader has no cursor, the response has one without marks, which still has the unread count. It requires reader, and
-   * cannot be combined with order, page_size or page_token. Without it, the call lists all of the reader's cursors.
+   * reader has no cursor, the response has one without marks, which still has the unread count. It requires `reader`,
+   * and cannot be combined with `order`, page_size or page_token. Without it, the call lists all of the reader's
+   * cursors.
    */
   timelines?: string[];
   /**
-   * with_previews adds a preview with the newest message to each cursor, and requires reader. Without it, the cursors
+   * with_previews adds a preview with the newest message to each cursor, and requires `reader`. Without it, the cursors
    * have no preview.
    */
   with_previews?: boolean;
   /**
    * max_bytes limits the encoded size of a response with previews. The default is 2 MiB, and the maximum is 4 MiB. The
-   * page ends at the limit, but a request with timelines fails with INVALID_ARGUMENT instead.
+   * page ends at the limit, but a request with `timelines` fails with INVALID_ARGUMENT instead.
    */
   max_bytes?: number;
   /**
    * counts_above returns receipt_counts in place of cursors if the conversation has more participants than this. It
-   * requires timeline, and cannot be combined with count_only, read_at_least or page_token. Without it, the call never
-   * returns receipt_counts.
+   * requires `timeline`, and cannot be combined with count_only, read_at_least or page_token. Without it, the call
+   * never returns receipt_counts.
    */
   counts_above?: number;
 }
@@ -812,7 +822,7 @@ export interface SetParticipantsRequest {
   timeline?: string;
   /**
    * add lists the users to add or change, and may be empty. A user who is already a participant is no error. One call
-   * takes up to 1,000 distinct users in add and remove together.
+   * takes up to 1,000 distinct users in `add` and `remove` together.
    */
   add?: Join[];
   /**
@@ -838,7 +848,7 @@ export interface SetParticipantsRequest {
    */
   expected_version?: string;
   /**
-   * message is appended atomically with the change, and goes to those who are participants afterwards. Its timeline
+   * message is appended atomically with the change, and goes to those who are participants afterwards. Its `timeline`
    * must be empty or that of the request, and it must have neither fan_out nor advance_sender_cursor. If the message is
    * a duplicate, the whole call counts as a retry and changes nothing. Without it, the call appends nothing to the
    * conversation.
@@ -852,7 +862,7 @@ export interface SetParticipantsRequest {
   always_fan_out?: boolean;
   /**
    * readers_react lets participants with the role reader give reactions. Without it, the setting stays as it is. A new
-   * conversation has it on, unless it is created without fan-out and without messenger.
+   * conversation has it on, unless it is created without fan-out and without `messenger`.
    */
   readers_react?: boolean;
   /**
@@ -925,7 +935,7 @@ export interface ListParticipantsRequest {
   consistency?: Consistency;
   /**
    * kept_deletions lists what former participants have cleared or hidden of the conversation, in place of its
-   * participants. It requires timeline and the verb ack-any. Without it, the call lists participants.
+   * participants. It requires `timeline` and the verb ack-any. Without it, the call lists participants.
    */
   kept_deletions?: boolean;
 }
@@ -943,8 +953,8 @@ export interface UpdateDialogsRequest {
    */
   updates?: DialogUpdate[];
   /**
-   * partial_success applies the valid updates even if others fail, and reports those in failed. Without it, one failed
-   * update fails the call.
+   * partial_success applies the valid updates even if others fail, and reports those in `failed`. Without it, one
+   * failed update fails the call.
    */
   partial_success?: boolean;
 }
@@ -1018,15 +1028,15 @@ export interface CountTagsRequest {
   /** timeline is the id of the timeline in which to count. It is required. */
   timeline?: string;
   /**
-   * reader names the user, or USER#DEVICE, whose read marks and own reactions the counts use. Entries before the
+   * reader names the user, or `USER#DEVICE`, whose read marks and own reactions the counts use. Entries before the
    * reader's floor, the mark that hides earlier history, do not count. Without it, the counts use the caller's marks
    * and reactions, and no floor applies.
    */
   reader?: string;
-  /** tags lists up to 100 tags whose messages to count. At least one of tags and seq_ids is required. */
+  /** tags lists up to 100 tags whose messages to count. At least one of `tags` and seq_ids is required. */
   tags?: string[];
   /**
-   * seq_ids lists up to 100 messages whose reactions and replies to count. At least one of tags and seq_ids is
+   * seq_ids lists up to 100 messages whose reactions and replies to count. At least one of `tags` and seq_ids is
    * required.
    */
   seq_ids?: string[];
@@ -1039,10 +1049,10 @@ export interface CountTagsRequest {
  * conversation's receipts, and leaves out the messages that the session receives through the user's inbox.
  *
  * A session has at most 32 open conversations. A refusal arrives as a frame "ended". That frame closes the
- * conversation, and so does an unsubscribe or a subscribe for the same timeline.
+ * conversation, and so does an `unsubscribe` or a `subscribe` for the same timeline.
  */
 export interface Open {
-  /** follow names the conversation, and where its messages begin. It is required, and must not set background. */
+  /** follow names the conversation, and where its messages begin. It is required, and must not set `background`. */
   follow?: Follow;
   /**
    * close lists up to 32 timelines to unsubscribe from first. They are closed even if the cluster then fails to answer.
@@ -1063,8 +1073,8 @@ export interface ListThreadsRequest {
    */
   prefix?: string;
   /**
-   * timeline restricts the list to the conversation with this id. It is required with all. Without it, the list covers
-   * all conversations with the prefix.
+   * timeline restricts the list to the conversation with this id. It is required with `all`. Without it, the list
+   * covers all conversations with the prefix.
    */
   timeline?: string;
   /** page_size is the largest number of threads in the page. The default is 20, and the maximum is 100. */
@@ -1076,7 +1086,7 @@ export interface ListThreadsRequest {
   page_token?: string;
   /** consistency says how fresh the data must be. Without it, the read is linearizable. */
   consistency?: Consistency;
-  /** with_previews adds to each thread its root message. Without it, Thread.root is absent. */
+  /** with_previews adds to each thread its root message. Without it, `Thread.root` is absent. */
   with_previews?: boolean;
   /**
    * max_bytes limits the encoded size of the response. The default is 2 MiB, and the maximum is 4 MiB. A first thread
@@ -1085,7 +1095,7 @@ export interface ListThreadsRequest {
   max_bytes?: number;
   /**
    * all lists every thread that the user follows, has left or has marked as read, in ascending order of the roots and
-   * without counts. It requires timeline. Without it, the call lists only followed threads with unread replies.
+   * without counts. It requires `timeline`. Without it, the call lists only followed threads with unread replies.
    */
   all?: boolean;
 }
@@ -1098,12 +1108,12 @@ export interface UpdateBlocksRequest {
   user?: string;
   /**
    * block lists other users to block. A user who is already blocked is no error. One call needs 1 to 100 distinct users
-   * in block and unblock together, and a user can block at most 1,000 in total.
+   * in `block` and `unblock` together, and a user can block at most 1,000 in total.
    */
   block?: string[];
   /**
    * unblock lists other users to unblock. A user who is not blocked is no error. One call needs 1 to 100 distinct users
-   * in block and unblock together.
+   * in `block` and `unblock` together.
    */
   unblock?: string[];
 }
@@ -1143,8 +1153,8 @@ export interface SearchRequest {
   /** until is the server time before which a hit must lie, exclusive. If it is absent, there is no upper bound. */
   until?: string;
   /**
-   * timelines makes the call find timelines by the values of their attributes. It cannot be combined with sender or
-   * type. If it is false, the call finds messages.
+   * timelines makes the call find timelines by the values of their attributes. It cannot be combined with `sender` or
+   * `type`. If it is false, the call finds messages.
    */
   timelines?: boolean;
   /** order says how the hits are sorted. By default, the newest hit comes first. */
@@ -1157,20 +1167,20 @@ export interface SearchRequest {
    */
   page_token?: string;
   /**
-   * reader is the user, or USER#DEVICE, for whom the caller searches. In conversations, the search then finds what that
-   * user's own token would find. If the field is empty, the search has the caller's own rights.
+   * reader is the user, or `USER#DEVICE`, for whom the caller searches. In conversations, the search then finds what
+   * that user's own token would find. If the field is empty, the search has the caller's own rights.
    */
   reader?: string;
 }
 
 /**
  * Report tells the gateway what a device has stored, and what its user has read. The device must keep each mark until
- * GatewayFrame.confirmed covers its report.
+ * `GatewayFrame.confirmed` covers its report.
  */
 export interface Report {
   /**
-   * number identifies the report in GatewayFrame.confirmed and ReportFailed. It counts the reports of a connection from
-   * 1. A number that is not above the previous one ends the session.
+   * number identifies the report in `GatewayFrame.confirmed` and ReportFailed. It counts the reports of a connection
+   * from 1. A number that is not above the previous one ends the session.
    */
   number?: string;
   /** marks holds 1 to 256 marks, each for a different timeline. It is required. */
@@ -1191,7 +1201,7 @@ export interface History {
   epoch?: number;
 }
 
-/** Welcome is the answer to a hello or a renew. It says that the device is signed in. */
+/** Welcome is the answer to a `hello` or a `renew`. It says that the device is signed in. */
 export interface Welcome {
   /** user is the name of the session's user. */
   user?: string;
@@ -1202,7 +1212,7 @@ export interface Welcome {
   heartbeat_millis?: number;
   /**
    * expires_in_millis is the time in milliseconds until the token expires and the session ends, unless the device sends
-   * renew first. It does not depend on the device's clock. It is absent if the token does not expire.
+   * `renew` first. It does not depend on the device's clock. It is absent if the token does not expire.
    */
   expires_in_millis?: string;
   /** merges_receipts says that the gateway supports Watch.merge_receipts. It is always true. */
@@ -1215,7 +1225,7 @@ export interface Welcome {
   knows_withheld?: boolean;
   /** knows_terms says that the gateway supports a message's expiry and thread as fields of their own. It is always true. */
   knows_terms?: boolean;
-  /** searches is true if the gateway has a search server, and therefore accepts the request search. */
+  /** searches is true if the gateway has a search server, and therefore accepts the request `search`. */
   searches?: boolean;
 }
 
@@ -1277,7 +1287,7 @@ export interface AppendResponse {
   digest?: string;
   /**
    * duplicate is true if the request was a retry and changed nothing. The response then has the seq_id, server_time and
-   * digest of the first append, or only its seq_id if the message has been trimmed.
+   * `digest` of the first append, or only its seq_id if the message has been trimmed.
    */
   duplicate?: boolean;
   /** position is an opaque log position. A session read at this position sees this append. */
@@ -1290,14 +1300,14 @@ export interface AppendResponse {
    */
   recipients_version?: string;
   /**
-   * participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+   * participants_version is the version of the conversation, as in `Conversation.version`. It is absent if the timeline
    * has no participants, and in the results of an atomic batch and of SetParticipants.
    */
   participants_version?: string;
 }
 
 export interface AckResponse {
-  /** cursors holds the resulting cursors in the order of items, without the items that failed. */
+  /** cursors holds the resulting cursors in the order of `items`, without the items that failed. */
   cursors?: Cursor[];
   /**
    * position is an opaque log position. A session read at this position sees the moved cursors. It can be empty if
@@ -1310,20 +1320,21 @@ export interface AckResponse {
 
 export interface SyncResponse {
   /**
-   * timelines has an item for each timeline with something new, higher priorities first. Timelines of one priority
-   * share max_bytes equally, and which of them comes first is random. A timeline that ends before the client's
-   * after_seq_id is listed too, last and without messages. Unless that item has diverged, the timeline was deleted or,
-   * in a session or local read, the node may just be behind.
+   * timelines has the timelines with something new, higher priorities first. If has_more is true, some of them can be
+   * missing. Timelines of one priority share max_bytes equally, and which of them comes first is random. A timeline
+   * that ends before the client's after_seq_id is listed too, last and without messages, even if it does not exist.
+   * Unless that item has `diverged`, the timeline was deleted or, in a session or local read, the node may just be
+   * behind.
    */
   timelines?: SyncTimeline[];
   /**
-   * has_more is true if max_bytes or limit cut the response short. Sync again, starting after the entries received. If
-   * it is false, each requested timeline that is missing from timelines is up to date.
+   * has_more is true if max_bytes or `limit` cut the response short. Sync again, starting after the entries received.
+   * If it is false, each requested timeline that is missing from `timelines` is up to date.
    */
   has_more?: boolean;
   /**
    * next_page_token is the opaque page_token for the reader's next 10,000 timelines. It is empty on the last page, and
-   * if the request lists timelines in have.
+   * if the request lists timelines in `have`.
    */
   next_page_token?: string;
   /**
@@ -1344,12 +1355,11 @@ export interface SyncResponse {
    */
   history?: History;
   /**
-   * failed_acks lists the items of acks that failed, as many as fit into half of max_bytes. Do not retry an item whose
-   * timeline was deleted. An item also fails if the digests in have show that its timeline has diverged. The list is
-   * empty without partial_success.
+   * failed_acks lists the items of `acks` that failed, as many as fit into half of max_bytes. Do not retry an item
+   * whose timeline was deleted. The list is empty without partial_success.
    */
   failed_acks?: TimelineError[];
-  /** failed_ack_count is the number of items of acks that failed, including those that did not fit into failed_acks. */
+  /** failed_ack_count is the number of items of `acks` that failed, including those that did not fit into failed_acks. */
   failed_ack_count?: number;
 }
 
@@ -1363,8 +1373,8 @@ export interface ReviseResponse {
   /** digest is the 16-byte hash of the timeline up to and including the revision entry. */
   digest?: string;
   /**
-   * duplicate is true if the request was a retry and changed nothing. The response then has the revision, seq_id,
-   * server_time and digest of the first call, or only its seq_id if the revision entry has been trimmed or compacted.
+   * duplicate is true if the request was a retry and changed nothing. The response then has the `revision`, seq_id,
+   * server_time and `digest` of the first call, or only its seq_id if the revision entry has been trimmed or compacted.
    */
   duplicate?: boolean;
   /** inboxes is the number of inboxes that got an entry for the revision. It is 0 for a duplicate. */
@@ -1372,7 +1382,7 @@ export interface ReviseResponse {
   /** position is an opaque log position. A session read at this position sees this revision. */
   position?: string;
   /**
-   * participants_version is the version of the conversation, as in Conversation.version. It is absent if the timeline
+   * participants_version is the version of the conversation, as in `Conversation.version`. It is absent if the timeline
    * has no participants.
    */
   participants_version?: string;
@@ -1385,9 +1395,9 @@ export interface ReadResponse {
    * while has_more is true.
    */
   messages?: Message[];
-  /** first_seq_id is the SeqId of the first entry in messages, or 0 if the page is empty. */
+  /** first_seq_id is the SeqId of the first entry in `messages`, or 0 if the page is empty. */
   first_seq_id?: string;
-  /** last_seq_id is the SeqId of the last entry in messages, or 0 if the page is empty. */
+  /** last_seq_id is the SeqId of the last entry in `messages`, or 0 if the page is empty. */
   last_seq_id?: string;
   /**
    * has_more is true if the read has not reached its end. Request the next page from next_seq_id, or if that is 0, from
@@ -1395,7 +1405,7 @@ export interface ReadResponse {
    */
   has_more?: boolean;
   /**
-   * previous_digest is the timeline's digest just before the first entry in messages. A client verifies the page's
+   * previous_digest is the timeline's digest just before the first entry in `messages`. A client verifies the page's
    * digests starting from it. It is all zeros with without_content, and can be all zeros in an empty filtered page.
    */
   previous_digest?: string;
@@ -1420,8 +1430,8 @@ export interface ReadResponse {
   floor_seq_id?: string;
   /**
    * summaries counts the reactions and replies of the page's messages, up to timeline.last_seq_id and in the order of
-   * messages. A message has no item if it has no reactions, no replies and no thread that the user follows. The list is
-   * empty without with_summaries.
+   * `messages`. A message has no item if it has no reactions, no replies and no thread that the user follows. The list
+   * is empty without with_summaries.
    */
   summaries?: MessageSummary[];
   /**
@@ -1431,7 +1441,7 @@ export interface ReadResponse {
    */
   next_seq_id?: string;
   /**
-   * previous_digests holds, for each entry in messages, the timeline's digest just before that entry. It is empty
+   * previous_digests holds, for each entry in `messages`, the timeline's digest just before that entry. It is empty
    * without with_previous_digests.
    */
   previous_digests?: string[];
@@ -1449,11 +1459,11 @@ export interface VerifyResponse {
   equal_to_seq_id?: string;
   /**
    * differs_at_seq_id is the SeqId of the first point that differs, or that the timeline does not reach. The first
-   * difference lies after equal_to_seq_id, and at or before this SeqId. It is 0 if equal is true.
+   * difference lies after equal_to_seq_id, and at or before this SeqId. It is 0 if `equal` is true.
    */
   differs_at_seq_id?: string;
   /**
-   * digest is the timeline's own digest at differs_at_seq_id. It is empty if equal is true, or if the timeline ends
+   * digest is the timeline's own digest at differs_at_seq_id. It is empty if `equal` is true, or if the timeline ends
    * before that SeqId.
    */
   digest?: string;
@@ -1488,7 +1498,7 @@ export interface ListCursorsResponse {
    */
   history?: History;
   /**
-   * failed lists, each with TIMELINE_NOT_FOUND, the items of the request's timelines that do not exist or that the
+   * failed lists, each with TIMELINE_NOT_FOUND, the items of the request's `timelines` that do not exist or that the
    * caller may not read. It is empty if there are none.
    */
   failed?: TimelineError[];
@@ -1513,7 +1523,7 @@ export interface SetParticipantsResponse {
    * itself and lacks the verb recipients.
    */
   conversation?: Conversation;
-  /** message is the result of appending the request's message. It is absent if the request has none. */
+  /** message is the result of appending the request's `message`. It is absent if the request has none. */
   message?: AppendResponse;
   /** position is an opaque log position. A session read at this position sees this change. */
   position?: string;
@@ -1524,7 +1534,7 @@ export interface ListParticipantsResponse {
   participants?: Participant[];
   /**
    * conversation holds the conversation's version, size and settings. If the version differs between pages, the
-   * conversation changed during the listing. It is absent if the request has user or kept_deletions.
+   * conversation changed during the listing. It is absent if the request has `user` or kept_deletions.
    */
   conversation?: Conversation;
   /** next_page_token is the opaque page_token of the next page. It is empty on the last page. */
@@ -1538,7 +1548,7 @@ export interface ListParticipantsResponse {
   applied_index?: string;
   /**
    * recipients_version is the version of the timeline's recipient set, as AppendResponse also reports it. It is 0 if
-   * the set was never written, or if the request has user or kept_deletions.
+   * the set was never written, or if the request has `user` or kept_deletions.
    */
   recipients_version?: string;
   /**
@@ -1557,8 +1567,8 @@ export interface UpdateDialogsResponse {
    */
   position?: string;
   /**
-   * version is the Dialog.version of the dialogs that the call has changed. A response whose applied_index is at least
-   * this value shows the updates. It can be 0 if every update failed.
+   * version is the `Dialog.version` of the dialogs that the call has changed. A response whose applied_index is at
+   * least this value shows the updates. It can be 0 if every update failed.
    */
   version?: string;
 }
@@ -1617,7 +1627,7 @@ export interface SyncDialogsResponse {
    */
   history?: History;
   /**
-   * blocks_version is the version of the user's list of blocked users, as in ListBlocksResponse.version. Call
+   * blocks_version is the version of the user's list of blocked users, as in `ListBlocksResponse.version`. Call
    * ListBlocks again when it changes. It is present only if the caller is that user, or the cluster has no access
    * control.
    */
@@ -1646,8 +1656,8 @@ export interface CountTagsResponse {
 /** Opened is the answer to an Open. It has the conversation's current cursors, or counts in place of them. */
 export interface Opened {
   /**
-   * marks holds up to 400 cursors that the user may see, without timeline and log_index. It is empty if receipt_counts
-   * is present, if the conversation does not exist yet, or if the open was refused.
+   * marks holds up to 400 cursors that the user may see, without `timeline` and log_index. It is empty if
+   * receipt_counts is present, if the conversation does not exist yet, or if the open was refused.
    */
   marks?: Receipt[];
   /**
@@ -1655,13 +1665,13 @@ export interface Opened {
    * no more.
    */
   next_page_token?: string;
-  /** receipt_counts replaces marks in a large conversation. It is absent in a small one. */
+  /** receipt_counts replaces `marks` in a large conversation. It is absent in a small one. */
   receipt_counts?: ReceiptCounts;
 }
 
 export interface ListThreadsResponse {
   /**
-   * threads holds the page, the thread with the latest reply first. With all, it is in ascending order of the roots
+   * threads holds the page, the thread with the latest reply first. With `all`, it is in ascending order of the roots
    * instead.
    */
   threads?: Thread[];
@@ -1733,18 +1743,20 @@ export interface SearchResponse {
 export interface TailMessages {
   /** messages holds the entries in ascending SeqId order. */
   messages?: Message[];
-  /** previous_digest is the timeline's digest just before the first entry in messages. */
+  /** previous_digest is the timeline's digest just before the first entry in `messages`. */
   previous_digest?: string;
   /**
-   * crowded is a hint that each of the messages went to more than 32 inboxes. Nobody then waits for this recipient's
-   * delivered mark, so a gateway or device need not acknowledge at once. The hint can be false even for such messages.
+   * crowded is a hint that each of the messages went to more than 32 inboxes. No sender then waits to see this
+   * recipient's delivered mark, so a device may delay its acknowledgement. It should still acknowledge within about 2
+   * seconds, because the mark prevents a push notification. Only a gateway sets this field, and it can be false even
+   * for such messages. A node's Tail gives the hint in `TailEntries.crowded`.
    */
   crowded?: boolean;
 }
 
 /**
  * TimelineMark names one SeqId of a timeline. It is the data of the Server-Sent Events "notice", "caught_up" and
- * "trimmed", and of a gateway's frames head, caught_up and trimmed.
+ * "trimmed", and of a gateway's frames `head`, caught_up and `trimmed`.
  */
 export interface TimelineMark {
   /** timeline is the id of the timeline. */
@@ -1755,9 +1767,9 @@ export interface TimelineMark {
 
 /** Receipt reports the state of a reader's cursor after an acknowledgement. */
 export interface Receipt {
-  /** timeline is the id of the cursor's timeline. It is empty in Opened.marks. */
+  /** timeline is the id of the cursor's timeline. It is empty in `Opened.marks`. */
   timeline?: string;
-  /** reader is the owner of the cursor, such as a user or USER#DEVICE. */
+  /** reader is the owner of the cursor, such as a user or `USER#DEVICE`. */
   reader?: string;
   /**
    * delivered_seq_id is the SeqId up to which the reader has received the timeline, inclusive. It is 0 if the reader
@@ -1776,7 +1788,7 @@ export interface Receipt {
   floor_seq_id?: string;
   /**
    * log_index is the log index of the acknowledgement. Of two receipts for the same cursor, the one with the higher
-   * index is the newer. The field is 0 in Opened.marks.
+   * index is the newer. The field is 0 in `Opened.marks`.
    */
   log_index?: string;
   /**
@@ -1849,7 +1861,7 @@ export interface Reacted {
   last_seq_id?: string;
   /**
    * summaries holds the counts of the messages whose reactions have changed. The summaries have no reply counts, and
-   * never set own. The list can be empty if incomplete is true.
+   * never set `own`. The list can be empty if `incomplete` is true.
    */
   summaries?: MessageSummary[];
   /**
@@ -1865,23 +1877,23 @@ export interface ReceiptCounts {
   timeline?: string;
   /**
    * read says how many users have read each of the newest 20 messages that are not silent, in ascending SeqId order. A
-   * message without an item has the count of the preceding item. If there is no such message, the list has one item
-   * with zeros.
+   * message has no item if its count equals that of the preceding message. If the conversation has no message to count,
+   * the list has one item with zeros.
    */
   read?: ReadCount[];
   /**
    * highest holds the marks of the two users who have read furthest, and of the two whose devices have received most,
-   * each user once. In each pair, at least one user is not the viewer.
+   * each user once. Two are listed so that an app can ignore its own user. The list is empty if nobody has a mark.
    */
   highest?: UserMarks[];
-  /** last_seq_id is the SeqId of the newest message that read covers, or 0 if it covers none. */
+  /** last_seq_id is the SeqId of the newest message that `read` covers, or 0 if it covers none. */
   last_seq_id?: string;
 }
 
 /**
  * Echo makes the answer to an append also stand for the frame "messages" that would have delivered the same message, at
  * the same place among the frames. The device builds the message from the content of its request, and from the answer's
- * seq_id, server_time and digest. Such an answer has no position, and is never a duplicate.
+ * seq_id, server_time and `digest`. Such an answer has no position, and is never a duplicate.
  */
 export interface Echo {
   /**
@@ -1913,12 +1925,13 @@ export interface Follow {
   timeline?: string;
   /**
    * after_seq_id is the last SeqId that the device already has. The subscription begins with the next one. If the field
-   * is 0 and newest is false, the subscription begins with the oldest message.
+   * is 0 and `newest` is false, the subscription begins with the oldest message.
    */
   after_seq_id?: string;
   /**
    * digest is the 16-byte digest of the entry after_seq_id in the device's copy. If the timeline does not have that
-   * entry with that digest, the subscription is refused with DIVERGED. If the field is empty, no digest is compared.
+   * entry with that digest, the subscription is refused with `DIVERGED`. The field requires an after_seq_id above 0. If
+   * it is empty, no digest is compared.
    */
   digest?: string;
   /**
@@ -1927,7 +1940,7 @@ export interface Follow {
    */
   newest?: boolean;
   /**
-   * without_reactions leaves out the entries that are reactions. The message after them then has a gap, and an open
+   * without_reactions leaves out the entries that are reactions. The message after them then has a `gap`, and an open
    * conversation receives counts in frames "reacted" instead. The field needs version 2, and is not allowed for an
    * inbox. If it is false, reactions arrive like other messages.
    */
@@ -1961,7 +1974,7 @@ export interface FanOut {
 
 /**
  * AckItem sets a reader's marks in one timeline. It needs at least one mark. A value below the current mark changes
- * nothing, and a value of 0 is refused, unless the request has rewind.
+ * nothing, and a value of 0 is refused, unless the request has `rewind`.
  */
 export interface AckItem {
   /**
@@ -1988,8 +2001,8 @@ export interface AckItem {
   floor_seq_id?: string;
   /**
    * main_read_seq_id raises the read mark to this SeqId, but leaves the replies in collapsed threads unread; see
-   * docs/reference/tags.md. Give it in place of read_seq_id, or with a higher value. It cannot be combined with rewind.
-   * With 0, it has no effect.
+   * docs/reference/tags.md. Give it in place of read_seq_id, or with a higher value. It cannot be combined with
+   * `rewind`. With 0, it has no effect.
    */
   main_read_seq_id?: string;
 }
@@ -2022,13 +2035,13 @@ export interface SyncPosition {
   digests?: VerifyPoint[];
   /**
    * only restricts the response to up to 64 intervals of SeqIds, in ascending order, for a client that already has the
-   * entries between them. Omitted entries still count against limit and max_bytes, so start the first interval right
+   * entries between them. Omitted entries still count against `limit` and max_bytes, so start the first interval right
    * after after_seq_id. Without it, no entry is omitted.
    */
   only?: SeqInterval[];
   /**
    * catch_up leaves out the entries that a reader does not need after an absence, such as other users' reactions. It
-   * cannot be combined with from_cursor or only. Without it, the response has every entry.
+   * cannot be combined with from_cursor or `only`. Without it, the response has every entry.
    */
   catch_up?: CatchUp;
 }
@@ -2053,23 +2066,23 @@ export interface Consistency {
 export interface RevisedContent {
   /**
    * type replaces the message's type, and has at most 255 bytes. An empty value clears the type. Without this field,
-   * the type stays, unless replace is set.
+   * the type stays, unless `replace` is set.
    */
   type?: string;
   /**
    * payload replaces the message's payload, and has at most 256 KiB. An empty value clears the payload. Without this
-   * field, the payload stays, unless replace is set.
+   * field, the payload stays, unless `replace` is set.
    */
   payload?: string;
   /**
-   * attributes adds or overwrites these attributes, and may be empty. Other attributes stay unless replace is set, and
-   * all together may have at most 4 KiB of keys and values. An empty tidemark.tags removes the tags. In a conversation,
-   * the cluster adds a new tidemark.salt if the edit has none and it fits.
+   * attributes adds or overwrites these attributes, and may be empty. Other attributes stay unless `replace` is set,
+   * and all together may have at most 4 KiB of keys and values. An empty tidemark.tags removes the tags. In a
+   * conversation, the cluster adds a new tidemark.salt if the edit has none and it fits.
    */
   attributes?: Record<string, string>;
   /**
    * remove_attributes lists the keys of the attributes to remove, at most 4 KiB together, and may be empty. A key must
-   * not also be in attributes. It cannot be combined with replace.
+   * not also be in `attributes`. It cannot be combined with `replace`.
    */
   remove_attributes?: string[];
   /**
@@ -2086,7 +2099,7 @@ export type Direction =
   | "DIRECTION_FORWARD"
   | "DIRECTION_BACKWARD";
 
-/** ReadAck moves the cursor of ReadRequest.reader in ReadRequest.timeline. At least one of its fields must be set. */
+/** ReadAck moves the cursor of `ReadRequest.reader` in `ReadRequest.timeline`. At least one of its fields must be set. */
 export interface ReadAck {
   /**
    * delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must not
@@ -2104,7 +2117,7 @@ export interface ReadAck {
 export interface VerifyPoint {
   /** seq_id is the SeqId of the entry. It must be at least 1. */
   seq_id?: string;
-  /** digest is the entry's digest, as in Message.digest. It must have 16 bytes. */
+  /** digest is the entry's digest, as in `Message.digest`. It must have 16 bytes. */
   digest?: string;
 }
 
@@ -2160,7 +2173,7 @@ export interface DialogUpdate {
    */
   muted?: boolean;
   /**
-   * muted_until ends the mute at this time, or at once if the time has passed. It requires muted set to true, or a
+   * muted_until ends the mute at this time, or at once if the time has passed. It requires `muted` set to true, or a
    * notification_level that mutes. Without it, a new mute has no end.
    */
   muted_until?: string;
@@ -2209,7 +2222,7 @@ export interface DialogUpdate {
   main_read_seq_id?: string;
   /**
    * notification_level chooses which messages notify the user. Every level but NOTIFICATION_LEVEL_EVERYTHING mutes the
-   * dialog, and may have muted_until. It cannot be combined with muted. Without either, the level stays as it is.
+   * dialog, and may have muted_until. It cannot be combined with `muted`. Without either, the level stays as it is.
    */
   notification_level?: NotificationLevel;
   /**
@@ -2243,8 +2256,8 @@ export interface Mark {
   /** timeline is the id of the timeline. It is required. */
   timeline?: string;
   /**
-   * stored_seq_id raises the delivered mark of the reader USER#DEVICE to this SeqId. If it is 0, that mark stays as it
-   * is.
+   * stored_seq_id raises the delivered mark of the reader `USER#DEVICE` to this SeqId. If it is 0, that mark stays as
+   * it is.
    */
   stored_seq_id?: string;
   /** read_seq_id raises the read mark of the reader USER to this SeqId. If it is 0, it raises nothing. */
@@ -2260,7 +2273,7 @@ export interface Mark {
 export interface Cursor {
   /** timeline is the id of the cursor's timeline. */
   timeline?: string;
-  /** reader is the owner of the cursor: a user, or USER#DEVICE. */
+  /** reader is the owner of the cursor: a user, or `USER#DEVICE`. */
   reader?: string;
   /**
    * delivered_seq_id is the delivered mark: the reader has received all entries up to this SeqId. It is 0 if the reader
@@ -2269,8 +2282,8 @@ export interface Cursor {
   delivered_seq_id?: string;
   /**
    * read_seq_id is the read mark: the reader has read all entries up to this SeqId, or none if it is 0. A participant's
-   * device shows the participant's read mark, which can exceed the device's delivered_seq_id. In a listing by timeline,
-   * only the user's own cursor has that shared mark.
+   * device shows the participant's read mark, which can exceed the device's delivered_seq_id. A timeline's list of
+   * cursors shows that mark only under the user's name, and 0 for the user's devices.
    */
   read_seq_id?: string;
   /**
@@ -2282,8 +2295,8 @@ export interface Cursor {
   last_seq_id?: string;
   /**
    * floor_seq_id is the floor: entries before this SeqId are hidden from the reader. It is 0 if there is no floor. A
-   * participant's device shows the participant's floor. In a listing by timeline, only the user's own cursor has that
-   * shared floor.
+   * participant's device shows the participant's floor. A timeline's list of cursors shows that floor only under the
+   * user's name, and 0 for the user's devices.
    */
   floor_seq_id?: string;
   /**
@@ -2293,11 +2306,12 @@ export interface Cursor {
    */
   unread?: string;
   /**
-   * last_server_time is the server time of the timeline's last entry. In ListCursors by reader, it is the server time
-   * of the newest message instead.
+   * last_server_time is the server time of the timeline's last entry, which may record an edit, a redaction or an
+   * expiry. In ListCursors by reader, it is instead the server time of the newest message that is not silent. If the
+   * timeline has never had an entry, it is the time of the timeline's creation.
    */
   last_server_time?: string;
-  /** first_seq_id is the first SeqId that the timeline holds for the caller. It is 0 unless unread is present. */
+  /** first_seq_id is the first SeqId that the timeline holds for the caller. It is 0 unless `unread` is present. */
   first_seq_id?: string;
   /**
    * preview holds what a list of conversations shows for the timeline. It is absent unless the request has
@@ -2306,12 +2320,12 @@ export interface Cursor {
   preview?: Preview;
   /**
    * unread_mentions counts the unread messages that mention the reader's user with the tag @USER or @all. It is 0
-   * unless unread is present.
+   * unless `unread` is present.
    */
   unread_mentions?: string;
   /**
    * next_mention_seq_id is the SeqId of the oldest unread message that mentions the reader's user. It is 0 if there is
-   * none, or if unread is absent.
+   * none, or if `unread` is absent.
    */
   next_mention_seq_id?: string;
   /**
@@ -2340,13 +2354,13 @@ export interface SyncTimeline {
   /** after_seq_id is the SeqId after which the sync started: the request's after_seq_id, or the reader's delivered mark. */
   after_seq_id?: string;
   /**
-   * messages holds the new entries in ascending SeqId order. They are contiguous unless the request has only or
+   * messages holds the new entries in ascending SeqId order. They are contiguous unless the request has `only` or
    * catch_up. The list can be empty if other timelines used up max_bytes.
    */
   messages?: Message[];
   /**
-   * previous_digest is the timeline's digest just before the first entry in messages. It is normally empty if there are
-   * no messages.
+   * previous_digest is the timeline's digest just before the first entry in `messages`. It is normally empty if there
+   * are no messages.
    */
   previous_digest?: string;
   /** has_more is true if the timeline has further entries that this response does not include. */
@@ -2358,7 +2372,7 @@ export interface SyncTimeline {
   trimmed_to_seq_id?: string;
   /**
    * cursor is the reader's cursor, with its unread count. It is absent if the request has no reader. Entries before the
-   * cursor's floor_seq_id are hidden, so continue from there even if messages is empty.
+   * cursor's floor_seq_id are hidden, so continue from there even if `messages` is empty.
    */
   cursor?: Cursor;
   /**
@@ -2376,7 +2390,7 @@ export interface SyncTimeline {
 
 /**
  * Message is one entry of a timeline. An entry is an appended message, a revision entry that announces an edit or a
- * redaction (revises is set), or an inbox entry that refers to a message of another timeline (source is set).
+ * redaction (`revises` is set), or an inbox entry that refers to a message of another timeline (`source` is set).
  */
 export interface Message {
   /** timeline is the id of the timeline that holds this entry. For an inbox entry, it is the id of the inbox. */
@@ -2389,8 +2403,8 @@ export interface Message {
    */
   message_id?: string;
   /**
-   * sender is the user, or USER#DEVICE, who sent the message. In a revision entry, it names the author of the revision.
-   * It is empty if the request named no sender.
+   * sender is the user, or `USER#DEVICE`, who sent the message. In a revision entry, it names the author of the
+   * revision. It is empty if the request named no sender.
    */
   sender?: string;
   /**
@@ -2424,8 +2438,8 @@ export interface Message {
    */
   digest?: string;
   /**
-   * source names the message that an inbox entry refers to. The entry shows that message's message_id, sender, type,
-   * payload, attributes and client_time. The field is absent in all other entries.
+   * source names the message that an inbox entry refers to. The entry shows that message's message_id, `sender`,
+   * `type`, `payload`, `attributes` and client_time. The field is absent in all other entries.
    */
   source?: Source;
   /**
@@ -2447,7 +2461,7 @@ export interface Message {
   /**
    * withheld is set if the message has expired but the cluster is late in removing it. The type, payload and attributes
    * are then empty. Only a call with the header "tidemark-accept: withheld" receives such a message. Other calls fail
-   * with WITHHELD or wait; see docs/reference/tags.md.
+   * with `WITHHELD` or wait; see docs/reference/tags.md.
    */
   withheld?: Withheld;
   /**
@@ -2497,7 +2511,10 @@ export interface Timeline {
   bytes?: string;
   /** created_at is the time at which the timeline was created, or created again after a deletion. */
   created_at?: string;
-  /** last_server_time is the server time of the last entry, which may record an edit, a redaction or an expiry. */
+  /**
+   * last_server_time is the server time of the last entry, which may record an edit, a redaction or an expiry. If the
+   * timeline has never had an entry, it is the time of the timeline's creation.
+   */
   last_server_time?: string;
   /**
    * digest is the 16-byte hash of the timeline up to and including its last entry. It is all zeros if the request has
@@ -2647,7 +2664,7 @@ export interface Dialog {
    * see docs/concepts/unread-counts.md.
    */
   unread?: string;
-  /** muted is true if the user has muted the conversation. Its messages then do not count in UnreadTotals.badge. */
+  /** muted is true if the user has muted the conversation. Its messages then do not count in `UnreadTotals.badge`. */
   muted?: boolean;
   /**
    * muted_until is the time at which the cluster will end the mute. It is absent if the dialog is not muted, or the
@@ -2707,7 +2724,7 @@ export interface Dialog {
    * collapsed threads.
    */
   threads?: DialogThreads;
-  /** direct is true if the conversation is a one-to-one chat, as in Conversation.direct. */
+  /** direct is true if the conversation is a one-to-one chat, as in `Conversation.direct`. */
   direct?: boolean;
   /**
    * joined_at is the time at which the user's current participation began. A device uses it to detect that a queued
@@ -2755,7 +2772,7 @@ export interface UnreadTotals {
   badge_dialogs?: string;
   /** mentions counts the unread messages that mention the user, in all dialogs. */
   mentions?: string;
-  /** muted_mentions counts the unread messages that mention the user in muted dialogs, which badge leaves out. */
+  /** muted_mentions counts the unread messages that mention the user in muted dialogs, which `badge` leaves out. */
   muted_mentions?: string;
 }
 
@@ -2777,28 +2794,28 @@ export interface TagCount {
    * the call has no user.
    */
   unread?: string;
-  /** first_unread_seq_id is the SeqId of the oldest message that unread counts, or 0 if there is none. */
+  /** first_unread_seq_id is the SeqId of the oldest message that `unread` counts, or 0 if there is none. */
   first_unread_seq_id?: string;
 }
 
 /**
- * Thread is a user's state in one collapsed thread. Unless ListThreadsRequest.all is set, it is a thread that the user
- * follows and that has unread replies.
+ * Thread is a user's state in one collapsed thread. Unless `ListThreadsRequest.all` is set, it is a thread that the
+ * user follows and that has unread replies.
  */
 export interface Thread {
-  /** timeline is the id of the conversation. It is empty in DialogThreads.latest. */
+  /** timeline is the id of the conversation. It is empty in `DialogThreads.latest`. */
   timeline?: string;
   /** root_seq_id is the SeqId of the message that the thread replies to. */
   root_seq_id?: string;
-  /** unread counts the replies that the user has not read. It is 0 in a listing with all. */
+  /** unread counts the replies that the user has not read. It is 0 in a listing with `all`. */
   unread?: string;
-  /** unread_mentions counts the unread replies that mention the user. It is 0 in a listing with all. */
+  /** unread_mentions counts the unread replies that mention the user. It is 0 in a listing with `all`. */
   unread_mentions?: string;
-  /** first_unread_seq_id is the SeqId of the oldest unread reply. It is 0 in a listing with all. */
+  /** first_unread_seq_id is the SeqId of the oldest unread reply. It is 0 in a listing with `all`. */
   first_unread_seq_id?: string;
-  /** last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with all. */
+  /** last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with `all`. */
   last_seq_id?: string;
-  /** active_at is the server time of the newest unread reply. It has no meaning in a listing with all. */
+  /** active_at is the server time of the newest unread reply. It has no meaning in a listing with `all`. */
   active_at?: string;
   /**
    * root is the message that the thread replies to. It is set only if the request has with_previews. It is absent if
@@ -2807,12 +2824,12 @@ export interface Thread {
   root?: Message;
   /**
    * read_seq_id is the user's read mark in the thread: replies up to this SeqId do not count as unread. It is set only
-   * in a listing with all.
+   * in a listing with `all`.
    */
   read_seq_id?: string;
-  /** following is true if the user follows the thread. It is set only in a listing with all. */
+  /** following is true if the user follows the thread. It is set only in a listing with `all`. */
   following?: boolean;
-  /** left is true if the user has chosen to stop following the thread. It is set only in a listing with all. */
+  /** left is true if the user has chosen to stop following the thread. It is set only in a listing with `all`. */
   left?: boolean;
   /** next_mention_seq_id is the SeqId of the oldest unread reply that mentions the user, or 0 if there is none. */
   next_mention_seq_id?: string;
@@ -2897,7 +2914,7 @@ export interface SeqInterval {
    * interval.
    */
   first?: string;
-  /** last is the highest SeqId of the range, inclusive. It must not be less than first. */
+  /** last is the highest SeqId of the range, inclusive. It must not be less than `first`. */
   last?: string;
 }
 
@@ -2941,8 +2958,8 @@ export interface ConsistencySession {
 /** Local selects a read of the node's own data. */
 export interface ConsistencyLocal {
   /**
-   * max_staleness_millis fails the read with STALE if the node's data may be more than this many milliseconds old. A
-   * leader first tries to confirm with a quorum that it is up to date. Without it, data of any age is accepted.
+   * max_staleness_millis fails the read with `STALE` if the node's data may be more than this many milliseconds old.
+   * A leader first tries to confirm with a quorum that it is up to date. Without it, data of any age is accepted.
    */
   max_staleness_millis?: string;
 }
@@ -2996,7 +3013,7 @@ export interface Error {
   code?: number;
   /** reason is the stable name of the error, such as MESSAGE_ID_CONFLICT, as in google.rpc.ErrorInfo. */
   reason?: string;
-  /** message describes the error for a person. Programs should test reason instead. */
+  /** message describes the error for a person. Programs should test `reason` instead. */
   message?: string;
   /**
    * metadata holds the details of the error, such as the name of an invalid field, as in google.rpc.ErrorInfo. It is
@@ -3023,7 +3040,7 @@ export interface CaughtUp {
   /** digest is the timeline's digest at seq_id. */
   digest?: string;
   /**
-   * previous_digests holds, for each entry in SyncTimeline.messages, the timeline's digest just before that entry. An
+   * previous_digests holds, for each entry in `SyncTimeline.messages`, the timeline's digest just before that entry. An
    * item is empty if the preceding entry is in the response too.
    */
   previous_digests?: string[];
@@ -3048,7 +3065,7 @@ export interface Source {
 
 /**
  * Revision describes the newest edit or the redaction of a message. A revision never changes the message's SeqId,
- * message_id, sender, times or digest.
+ * message_id, `sender`, times or digest.
  */
 export interface Revision {
   /**
@@ -3153,7 +3170,7 @@ export interface ReactionCount {
  * of these counts is a change of the dialog.
  */
 export interface DialogThreads {
-  /** unread is the part of Dialog.unread that consists of replies. */
+  /** unread is the part of `Dialog.unread` that consists of replies. */
   unread?: string;
   /** unread_mentions is the part of Dialog.unread_mentions that consists of replies. */
   unread_mentions?: string;
@@ -3165,8 +3182,8 @@ export interface DialogThreads {
   /** count is the number of followed threads that have unread replies. */
   count?: string;
   /**
-   * latest holds up to 8 threads with unread replies, those with the latest replies. Their fields timeline and root are
-   * unset.
+   * latest holds up to 8 threads with unread replies, those with the latest replies. Their fields `timeline` and `root`
+   * are unset.
    */
   latest?: Thread[];
 }

@@ -99,8 +99,8 @@ class ArchiveServiceServicer:
 
     def ThawArchive(self, request, context):
         """ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
-        deletes after the grace period. The call refuses a timeline that a policy would archive again. It needs the verb
-        admin.
+        deletes after the grace period. The call fails with INVALID_ARGUMENT if a run of the page belongs to a timeline
+        whose policy has archive_after, so remove that field from the policy first. It needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -109,7 +109,7 @@ class ArchiveServiceServicer:
     def CollectArchive(self, request, context):
         """CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
         garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
-        or after a second. Repeat it with the same collection_id until the response has done. It needs the verb admin.
+        or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb admin.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

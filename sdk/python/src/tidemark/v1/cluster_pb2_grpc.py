@@ -115,7 +115,7 @@ class ClusterServiceServicer:
 
     def Status(self, request, context):
         """Status returns the state of the answering node, and what that node knows about the cluster. It answers even if the
-        node cannot serve other calls. It needs no grant, unless the request sets busiest.
+        node cannot serve other calls. It needs no grant, unless the request sets `busiest`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -193,9 +193,9 @@ class ClusterServiceServicer:
         """Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
         Audit and "tidemark audit --state" perform all steps.
 
-        The caller chooses a log index that no node has reached, and has each node pin its state at that index (arm). It
-        then moves the log past the index (advance), compares the digests of the pinned states (part), and releases the
-        states (end). The step advance is forwarded to the leader. The other steps apply to the answering node.
+        The caller chooses a log index that no node has reached, and has each node pin its state at that index (`arm`). It
+        then moves the log past the index (`advance`), compares the digests of the pinned states (`part`), and releases the
+        states (`end`). The step `advance` is forwarded to the leader. The other steps apply to the answering node.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -205,9 +205,9 @@ class ClusterServiceServicer:
         """Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
         usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
 
-        The caller gets a log index (begin), waits until the members have applied it, and adds a further log entry
-        (advance). It then calls each member until that member is done (before). The steps begin and advance are forwarded
-        to the leader. The step before applies to the answering node.
+        The caller gets a log index (`begin`), waits until the members have applied it, and adds a further log entry
+        (`advance`). It then calls each member until that member is done (`before`). The steps `begin` and `advance` are
+        forwarded to the leader. The step `before` applies to the answering node.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

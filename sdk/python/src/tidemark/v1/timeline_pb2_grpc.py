@@ -33,8 +33,7 @@ class TimelineServiceStub:
     participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
     a grant gives to a caller. See docs/reference/glossary.md for all terms.
 
-    In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
-    one of several alternatives.
+    A field that is one of several alternatives counts as set even if its value is 0, false or empty.
 
     An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
     docs/errors.md says whether the call took effect and whether to retry.
@@ -245,8 +244,7 @@ class TimelineServiceServicer:
     participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
     a grant gives to a caller. See docs/reference/glossary.md for all terms.
 
-    In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
-    one of several alternatives.
+    A field that is one of several alternatives counts as set even if its value is 0, false or empty.
 
     An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
     docs/errors.md says whether the call took effect and whether to retry.
@@ -257,7 +255,7 @@ class TimelineServiceServicer:
     """
 
     def Append(self, request, context):
-        """Append adds one message to the end of a timeline. It is idempotent: a retry with the same timeline and message_id
+        """Append adds one message to the end of a timeline. It is idempotent: a retry with the same `timeline` and message_id
         returns the first result, and adds nothing.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -285,7 +283,7 @@ class TimelineServiceServicer:
         """Tail streams the entries of timelines as they are appended, each once and in order. One stream carries many
         subscriptions. Any node serves the stream from the data that it has applied. After a failure, subscribe again on
         any node, after the last SeqId received. The stream lasts until the client ends it, or until the node stops and
-        ends it with STOPPING.
+        ends it with `STOPPING`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -293,7 +291,7 @@ class TimelineServiceServicer:
 
     def Ack(self, request, context):
         """Ack moves a reader's cursors, which record how far the reader has received and read each timeline. The reader's
-        first Ack in a timeline creates the cursor. Without rewind, marks only move forward, so the call is idempotent.
+        first Ack in a timeline creates the cursor. Without `rewind`, marks only move forward, so the call is idempotent.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -344,7 +342,7 @@ class TimelineServiceServicer:
     def Revise(self, request, context):
         """Revise edits a message, or redacts it, which removes its content for good. Reads then return the newest content at
         the message's original SeqId. The call also appends a revision entry to the timeline and to the recipients'
-        inboxes, from which readers learn of the change. It is idempotent: a retry with the same timeline and message_id
+        inboxes, from which readers learn of the change. It is idempotent: a retry with the same `timeline` and message_id
         returns the first result. See docs/reference/calls.md for the rules.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -355,7 +353,7 @@ class TimelineServiceServicer:
         """Changes streams the change feed: the changes of all timelines, each once and in the order of the Raft log. Any node
         serves the stream from the data that it has applied. Positions are the same on all nodes, so after a failure, call
         any node with the position of the last change that you processed. The stream lasts until the client ends it, or
-        until the node stops and ends it with STOPPING.
+        until the node stops and ends it with `STOPPING`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -508,7 +506,7 @@ class TimelineServiceServicer:
 
     def Trim(self, request, context):
         """Trim removes the oldest entries of a timeline. One call does a limited amount of work, so repeat the call until
-        trimmed is 0.
+        `trimmed` is 0.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -766,8 +764,7 @@ class TimelineService:
     participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
     a grant gives to a caller. See docs/reference/glossary.md for all terms.
 
-    In a request, a number, flag or string that is 0, false or empty counts as not set, unless the field is optional or
-    one of several alternatives.
+    A field that is one of several alternatives counts as set even if its value is 0, false or empty.
 
     An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
     docs/errors.md says whether the call took effect and whether to retry.
