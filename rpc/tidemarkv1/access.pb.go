@@ -969,22 +969,23 @@ type isAccessRecord_Record interface {
 }
 
 type AccessRecord_Grant struct {
-	// grant is set in a list of ACCESS_KIND_GRANTS.
+	// grant is a rule that allows or denies verbs to a principal or a role. It is set only in a list of
+	// ACCESS_KIND_GRANTS.
 	Grant *Grant `protobuf:"bytes,1,opt,name=grant,proto3,oneof"`
 }
 
 type AccessRecord_RoleAssignment struct {
-	// role_assignment is set in a list of ACCESS_KIND_ROLE_ASSIGNMENTS.
+	// role_assignment says that a principal has a role. It is set only in a list of ACCESS_KIND_ROLE_ASSIGNMENTS.
 	RoleAssignment *RoleAssignment `protobuf:"bytes,2,opt,name=role_assignment,json=roleAssignment,proto3,oneof"`
 }
 
 type AccessRecord_Key struct {
-	// key is set in a list of ACCESS_KIND_KEYS.
+	// key describes an API key, without its secret. It is set only in a list of ACCESS_KIND_KEYS.
 	Key *ApiKey `protobuf:"bytes,3,opt,name=key,proto3,oneof"`
 }
 
 type AccessRecord_Revocation struct {
-	// revocation is set in a list of ACCESS_KIND_REVOCATIONS.
+	// revocation describes revoked credentials. It is set only in a list of ACCESS_KIND_REVOCATIONS.
 	Revocation *Revocation `protobuf:"bytes,4,opt,name=revocation,proto3,oneof"`
 }
 

@@ -697,8 +697,9 @@ type StatusResponse struct {
 	// setting_differences lists the settings that must be equal on all nodes but differ, sorted by flag. It is empty if
 	// the nodes agree.
 	SettingDifferences []*SettingDifference `protobuf:"bytes,30,rep,name=setting_differences,json=settingDifferences,proto3" json:"setting_differences,omitempty"`
-	// deadlines lists up to 100 credentials that expire soon or have just expired, the earliest first. Because it names
-	// principals, it is empty unless the caller has the verb backup, audit, member or admin.
+	// deadlines lists up to 100 credentials that expire within 14 days or have just expired, the earliest first.
+	// Short-lived ones are listed later; see docs/operate/monitoring.md. Because it names principals, it is empty unless
+	// the caller has one of the verbs `backup`, `audit`, `member` and `admin`.
 	Deadlines []*Deadline `protobuf:"bytes,31,rep,name=deadlines,proto3" json:"deadlines,omitempty"`
 	// backup_schedules lists the backup schedules that were reported by ReportBackup and have not ended, sorted by name.
 	// It is empty if there are none.
@@ -2835,7 +2836,8 @@ func (*AuditRequest_Part) isAuditRequest_Step() {}
 
 func (*AuditRequest_End) isAuditRequest_Step() {}
 
-// AuditPart selects a range of the records in a node's pinned state, in the order of their keys.
+// AuditPart selects a range of records, in the order of their keys, from the state that a node has pinned for a
+// comparison. The call Audit describes the pinning.
 type AuditPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// after_key is the last_key of the previous part. The range begins after that key. If the field is empty, the range

@@ -138,12 +138,14 @@ func (x *MessagePage) GetOlderSeqId() uint64 {
 }
 
 // TimelineMark names one SeqId of a timeline. It is the data of the Server-Sent Events "notice", "caught_up" and
-// "trimmed", and of a gateway's frames `head`, caught_up and `trimmed`.
+// "trimmed". A gateway also sends it in the fields `head`, caught_up and `trimmed` of a GatewayFrame.
 type TimelineMark struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timeline is the id of the timeline.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
-	// seq_id is the timeline's last SeqId. In a "trimmed" event or frame, it is instead the first SeqId that remains.
+	// seq_id is the SeqId that the event reports. For "notice" and `head`, the timeline has entries up to it that were
+	// not sent. For "caught_up", all entries up to it were sent, and 0 means an empty timeline. For "trimmed", the
+	// entries before it will not be sent, because they are deleted or hidden from the user.
 	SeqId         uint64 `protobuf:"varint,2,opt,name=seq_id,json=seqId,proto3" json:"seq_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

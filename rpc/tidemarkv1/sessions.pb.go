@@ -407,7 +407,8 @@ func (x *ListSessionsRequest) GetWithFigures() bool {
 
 type ListSessionsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// sessions holds the page, sorted by user and then by device. It is empty if no session matches.
+	// sessions holds the page, sorted by user and then by device. It is empty if no session matches. The sessions of the
+	// gateways in silent_gateways are missing.
 	Sessions []*Session `protobuf:"bytes,1,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	// truncated is true if more sessions match. For the next page, set after_user and after_device from the last session.
 	Truncated bool `protobuf:"varint,2,opt,name=truncated,proto3" json:"truncated,omitempty"`
@@ -754,22 +755,22 @@ func (x *CloseSessionResponse) GetFound() bool {
 // response. It then sends one at least every two seconds, even if that is empty.
 type AttachRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// gateway is the name of the gateway, at most 320 bytes. It is required in the first request, and ignored in later
-	// ones.
+	// gateway is the name of the gateway, at most 320 bytes, which listings of sessions show. The leader tells gateways
+	// apart by `instance`, not by this name. The name is required in the first request, and ignored in later ones.
 	Gateway string `protobuf:"bytes,1,opt,name=gateway,proto3" json:"gateway,omitempty"`
-	// max_devices is the largest number of sessions that a user may have at all gateways together, at most 1,024. Only
-	// the first request sets it. If it is 0, every new session exceeds the limit and is evicted.
+	// max_devices is the largest number of sessions that a user may have at all gateways together, from 1 to 1,024. It is
+	// required in the first request, and ignored in later ones.
 	MaxDevices uint32 `protobuf:"varint,2,opt,name=max_devices,json=maxDevices,proto3" json:"max_devices,omitempty"`
 	// sessions lists the sessions that have begun or ended since the previous request, in the order of those events. It
 	// is empty if there are none.
 	Sessions []*SessionChange `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	// watches lists the changes to the set of timelines whose receipts, and users whose presence, the gateway wants. It
-	// is empty if the set is unchanged.
+	// watches subscribes the gateway to the receipts of timelines and to the presence of users, or ends such
+	// subscriptions. It is empty if the gateway's subscriptions are unchanged.
 	Watches []*WatchChange `protobuf:"bytes,4,rep,name=watches,proto3" json:"watches,omitempty"`
 	// answers holds the gateway's replies to `AttachResponse.questions`. It is empty if no reply is due.
 	Answers []*SessionsAnswer `protobuf:"bytes,5,rep,name=answers,proto3" json:"answers,omitempty"`
-	// instance is a random number that identifies the gateway's process. The stream replaces any other stream with the
-	// same number, even if that number is 0. Only the first request sets it.
+	// instance is a random number other than 0 that identifies the gateway's process. The stream replaces any other
+	// stream with the same number. It is required in the first request, and ignored in later ones.
 	Instance uint64 `protobuf:"fixed64,6,opt,name=instance,proto3" json:"instance,omitempty"`
 	// lists_follows says that the gateway reports its conversations in `follows`, and needs other gateways' signals only
 	// for those. Only the first request sets it. If it is false, the gateway receives the signals of all conversations.
@@ -915,8 +916,9 @@ type PassedSignal struct {
 	// signal is the signal to relay. It must name exactly one conversation, on which the gateway has the verb tail. The
 	// leader drops any other signal.
 	Signal *SignalRequest `protobuf:"bytes,1,opt,name=signal,proto3" json:"signal,omitempty"`
-	// session is the gateway's id of the sending session. If it is not 0, the leader also returns the signal to the
-	// sending gateway in `AttachResponse.returned`, for that gateway's other sessions.
+	// session identifies the device's session that sent the signal, by a number that its gateway chose. If it is not 0,
+	// the leader also returns the signal to the sending gateway in `AttachResponse.returned`, for that gateway's other
+	// sessions.
 	Session       uint64 `protobuf:"varint,2,opt,name=session,proto3" json:"session,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1158,8 +1160,9 @@ type AttachResponse struct {
 	Dialogs []*DialogNotice `protobuf:"bytes,8,rep,name=dialogs,proto3" json:"dialogs,omitempty"`
 	// all_dialogs is true if the dialogs of any user may have changed without a notice in `dialogs`.
 	AllDialogs bool `protobuf:"varint,9,opt,name=all_dialogs,json=allDialogs,proto3" json:"all_dialogs,omitempty"`
-	// routes_signals says that the leader relays `AttachRequest.signals`. It is true in the first response, and false in
-	// later ones.
+	// routes_signals announces that the leader relays `AttachRequest.signals` on this stream. The first response always
+	// sets it, and the announcement holds for the whole stream. Later responses leave it out, and a gateway may ignore
+	// it.
 	RoutesSignals bool `protobuf:"varint,10,opt,name=routes_signals,json=routesSignals,proto3" json:"routes_signals,omitempty"`
 	// returned holds the gateway's own signals whose `session` was not 0. The leader drops them if the gateway does not
 	// keep up.

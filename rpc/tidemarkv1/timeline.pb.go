@@ -884,11 +884,14 @@ type AppendRequest struct {
 	// append is unconditional.
 	ExpectedLastSeqId *uint64 `protobuf:"varint,8,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
 	// fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
-	// goes to the timeline's recipient set. A conversation follows its setting always_fan_out instead, which is on by
-	// default: if it is on, the set gets every message, and if it is off, only the messages that set `FanOut.recipients`.
-	// A call with only a participant's permissions always delivers to the set. A set that has not changed since an
-	// upgrade gets only the messages that ask for it; see docs/operate/upgrade.md. A retry never delivers again, even if
-	// this field or the set has changed.
+	// goes to the timeline's recipient set, if there is one. A retry never delivers again, even if this field or the set
+	// has changed.
+	//
+	// In a conversation, the recipient set gets every message whatever this field says, if the setting always_fan_out is
+	// on, as it is by default, or if the call has only a participant's permissions.
+	//
+	// Two kinds of sets get only the messages that set `FanOut.recipients`: the set of a conversation in all other cases,
+	// and a set that has not changed since an upgrade; see docs/operate/upgrade.md.
 	FanOut *FanOut `protobuf:"bytes,9,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
 	// advance_sender_cursor also moves the sender's read mark in this timeline to the new message. The sender must then
 	// be a valid reader name, and not empty. Without it, no cursor moves.
@@ -2970,7 +2973,8 @@ type TailEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// tag is the tag that the client gave the subscription.
 	Tag uint64 `protobuf:"varint,1,opt,name=tag,proto3" json:"tag,omitempty"`
-	// If none is set, the event has `entries` instead.
+	// The field `entries` is one more alternative, which a call gets only with the header "tidemark-accept: shared". Each
+	// event has exactly one of all these fields.
 	//
 	// Types that are valid to be assigned to Event:
 	//
@@ -3394,15 +3398,16 @@ type AckItem struct {
 	// not exist.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must be from 1
-	// to the timeline's last SeqId. Without it, the delivered mark moves only with the read mark.
+	// to the timeline's last SeqId, or 0 with `AckRequest.rewind`. Without it, the delivered mark moves only with the
+	// read mark.
 	DeliveredSeqId *uint64 `protobuf:"varint,2,opt,name=delivered_seq_id,json=deliveredSeqId,proto3,oneof" json:"delivered_seq_id,omitempty"`
 	// read_seq_id raises the read mark, and the delivered mark with it: the reader has read all entries up to this SeqId.
-	// It must be from 1 to the timeline's last SeqId. Without it, the item marks nothing as read, unless it has
-	// main_read_seq_id.
+	// It must be from 1 to the timeline's last SeqId, or 0 with `AckRequest.rewind`. Without it, the item marks nothing
+	// as read, unless it has main_read_seq_id.
 	ReadSeqId *uint64 `protobuf:"varint,3,opt,name=read_seq_id,json=readSeqId,proto3,oneof" json:"read_seq_id,omitempty"`
 	// floor_seq_id raises the floor, which hides all entries before this SeqId from a reader who joined late or cleared
-	// the history. It must be from 1 to the timeline's last SeqId plus 1, and moves no other mark. Without it, the floor
-	// stays as it is.
+	// the history. It must be from 1 to the timeline's last SeqId plus 1, or 0 with `AckRequest.rewind`. It moves no
+	// other mark. Without it, the floor stays as it is.
 	FloorSeqId *uint64 `protobuf:"varint,4,opt,name=floor_seq_id,json=floorSeqId,proto3,oneof" json:"floor_seq_id,omitempty"`
 	// main_read_seq_id raises the read mark to this SeqId, but leaves the replies in collapsed threads unread; see
 	// docs/reference/tags.md. Give it in place of read_seq_id, or with a higher value. It cannot be combined with
@@ -5980,8 +5985,9 @@ type ChangesRequest struct {
 	// prefix restricts the stream to the timelines whose ids begin with it, and has at most 320 bytes. Without it, the
 	// stream covers all timelines but the cluster's audit trails.
 	Prefix string `protobuf:"bytes,3,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// consistency says what the node must have applied before the stream begins. Without it, a stream with `now` waits
-	// for all acknowledged writes, and any other stream begins at once.
+	// consistency says what the node must have applied before the stream begins. An empty Consistency means linearizable,
+	// so the node waits for all acknowledged writes. Without this field, a stream that sets `now` waits in the same way,
+	// and any other stream waits only until the node has reached its start.
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
 	// zeros. The verb inspect then suffices. Without it, messages come with their content.
@@ -10458,8 +10464,9 @@ type SetPolicyRequest struct {
 	// policy replaces the whole policy of its prefix, and is required. A policy that trims, compacts and archives
 	// nothing, and deletes no cursors, removes the policy of its prefix. A cluster has at most 256 policies.
 	Policy *Policy `protobuf:"bytes,1,opt,name=policy,proto3" json:"policy,omitempty"`
-	// dry_run changes nothing, and reports what the cluster would trim now with this change, given the other policies. It
-	// does not report archiving, compaction or deleted cursors. Without it, the call stores the policy.
+	// dry_run makes the call a preview: it stores no policy, and reports what the cluster would trim now with this
+	// change, given the other policies. It does not report archiving, compaction or deleted cursors. Without it, the call
+	// stores the policy.
 	DryRun bool `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	// together_with lists up to 511 further policies that a dry run evaluates together with `policy`. It requires
 	// dry_run. Without it, the dry run evaluates the one change.
@@ -11440,8 +11447,9 @@ type Dialog struct {
 	ReadSeqId uint64 `protobuf:"varint,5,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	// floor_seq_id is the user's floor: entries before this SeqId are hidden from the user. It is 0 if there is no floor.
 	FloorSeqId uint64 `protobuf:"varint,6,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	// unread counts the messages that the user has not read, without the user's own messages and redacted or silent ones;
-	// see docs/concepts/unread-counts.md.
+	// unread counts the messages after the user's read mark and floor. It leaves out the user's own messages, redacted
+	// and silent ones, and replies in collapsed threads that the user does not follow; see
+	// docs/concepts/unread-counts.md.
 	Unread uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
 	// muted is true if the user has muted the conversation. Its messages then do not count in `UnreadTotals.badge`.
 	Muted bool `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
@@ -13136,7 +13144,8 @@ func (x *DialogChange) GetUser() string {
 
 type CountTagsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// timeline is the id of the timeline in which to count. It is required.
+	// timeline is the id of the timeline in which to count. It is required. The call fails with TIMELINE_NOT_FOUND if the
+	// timeline does not exist.
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// reader names the user, or `USER#DEVICE`, whose read marks and own reactions the counts use. Entries before the
 	// reader's floor, the mark that hides earlier history, do not count. Without it, the counts use the caller's marks
@@ -13402,7 +13411,8 @@ type MessageSummary struct {
 	// reactions holds a count for each reaction key, up to 32, in the order in which the keys first appeared. It is empty
 	// if the message has no reactions or is redacted.
 	Reactions []*ReactionCount `protobuf:"bytes,2,rep,name=reactions,proto3" json:"reactions,omitempty"`
-	// replies counts the replies in the message's thread, which have the tag thread/SEQ. It is absent if there are none.
+	// replies counts the replies in the message's thread. A sender makes a message a reply by giving it the tag thread/N,
+	// where N is the SeqId of the message that it replies to. The field is absent if there are no replies.
 	Replies *TagCount `protobuf:"bytes,3,opt,name=replies,proto3" json:"replies,omitempty"`
 	// following is true if the user follows the message's collapsed thread.
 	Following     bool `protobuf:"varint,4,opt,name=following,proto3" json:"following,omitempty"`
@@ -13744,7 +13754,7 @@ type Thread struct {
 	FirstUnreadSeqId uint64 `protobuf:"varint,5,opt,name=first_unread_seq_id,json=firstUnreadSeqId,proto3" json:"first_unread_seq_id,omitempty"`
 	// last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with `all`.
 	LastSeqId uint64 `protobuf:"varint,6,opt,name=last_seq_id,json=lastSeqId,proto3" json:"last_seq_id,omitempty"`
-	// active_at is the server time of the newest unread reply. It has no meaning in a listing with `all`.
+	// active_at is the server time of the newest unread reply. It is absent in a listing with `all`.
 	ActiveAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
 	// root is the message that the thread replies to. It is set only if the request has with_previews. It is absent if
 	// the user cannot see the message, or if the message is archived or withheld, but the replies can still be read.

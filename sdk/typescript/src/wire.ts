@@ -401,11 +401,14 @@ export interface AppendRequest {
   expected_last_seq_id?: string;
   /**
    * fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
-   * goes to the timeline's recipient set. A conversation follows its setting always_fan_out instead, which is on by
-   * default: if it is on, the set gets every message, and if it is off, only the messages that set `FanOut.recipients`.
-   * A call with only a participant's permissions always delivers to the set. A set that has not changed since an
-   * upgrade gets only the messages that ask for it; see docs/operate/upgrade.md. A retry never delivers again, even if
-   * this field or the set has changed.
+   * goes to the timeline's recipient set, if there is one. A retry never delivers again, even if this field or the set
+   * has changed.
+   *
+   * In a conversation, the recipient set gets every message whatever this field says, if the setting always_fan_out is
+   * on, as it is by default, or if the call has only a participant's permissions.
+   *
+   * Two kinds of sets get only the messages that set `FanOut.recipients`: the set of a conversation in all other cases,
+   * and a set that has not changed since an upgrade; see docs/operate/upgrade.md.
    */
   fan_out?: FanOut;
   /**
@@ -1025,7 +1028,10 @@ export interface SyncDialogsRequest {
 }
 
 export interface CountTagsRequest {
-  /** timeline is the id of the timeline in which to count. It is required. */
+  /**
+   * timeline is the id of the timeline in which to count. It is required. The call fails with TIMELINE_NOT_FOUND if the
+   * timeline does not exist.
+   */
   timeline?: string;
   /**
    * reader names the user, or `USER#DEVICE`, whose read marks and own reactions the counts use. Entries before the
@@ -1756,12 +1762,16 @@ export interface TailMessages {
 
 /**
  * TimelineMark names one SeqId of a timeline. It is the data of the Server-Sent Events "notice", "caught_up" and
- * "trimmed", and of a gateway's frames `head`, caught_up and `trimmed`.
+ * "trimmed". A gateway also sends it in the fields `head`, caught_up and `trimmed` of a GatewayFrame.
  */
 export interface TimelineMark {
   /** timeline is the id of the timeline. */
   timeline?: string;
-  /** seq_id is the timeline's last SeqId. In a "trimmed" event or frame, it is instead the first SeqId that remains. */
+  /**
+   * seq_id is the SeqId that the event reports. For "notice" and `head`, the timeline has entries up to it that were
+   * not sent. For "caught_up", all entries up to it were sent, and 0 means an empty timeline. For "trimmed", the
+   * entries before it will not be sent, because they are deleted or hidden from the user.
+   */
   seq_id?: string;
 }
 
@@ -1984,19 +1994,20 @@ export interface AckItem {
   timeline?: string;
   /**
    * delivered_seq_id raises the delivered mark: the reader has received all entries up to this SeqId. It must be from 1
-   * to the timeline's last SeqId. Without it, the delivered mark moves only with the read mark.
+   * to the timeline's last SeqId, or 0 with `AckRequest.rewind`. Without it, the delivered mark moves only with the
+   * read mark.
    */
   delivered_seq_id?: string;
   /**
    * read_seq_id raises the read mark, and the delivered mark with it: the reader has read all entries up to this SeqId.
-   * It must be from 1 to the timeline's last SeqId. Without it, the item marks nothing as read, unless it has
-   * main_read_seq_id.
+   * It must be from 1 to the timeline's last SeqId, or 0 with `AckRequest.rewind`. Without it, the item marks nothing
+   * as read, unless it has main_read_seq_id.
    */
   read_seq_id?: string;
   /**
    * floor_seq_id raises the floor, which hides all entries before this SeqId from a reader who joined late or cleared
-   * the history. It must be from 1 to the timeline's last SeqId plus 1, and moves no other mark. Without it, the floor
-   * stays as it is.
+   * the history. It must be from 1 to the timeline's last SeqId plus 1, or 0 with `AckRequest.rewind`. It moves no
+   * other mark. Without it, the floor stays as it is.
    */
   floor_seq_id?: string;
   /**
@@ -2549,7 +2560,10 @@ export interface MessageSummary {
    * if the message has no reactions or is redacted.
    */
   reactions?: ReactionCount[];
-  /** replies counts the replies in the message's thread, which have the tag thread/SEQ. It is absent if there are none. */
+  /**
+   * replies counts the replies in the message's thread. A sender makes a message a reply by giving it the tag thread/N,
+   * where N is the SeqId of the message that it replies to. The field is absent if there are no replies.
+   */
   replies?: TagCount;
   /** following is true if the user follows the message's collapsed thread. */
   following?: boolean;
@@ -2660,8 +2674,9 @@ export interface Dialog {
   /** floor_seq_id is the user's floor: entries before this SeqId are hidden from the user. It is 0 if there is no floor. */
   floor_seq_id?: string;
   /**
-   * unread counts the messages that the user has not read, without the user's own messages and redacted or silent ones;
-   * see docs/concepts/unread-counts.md.
+   * unread counts the messages after the user's read mark and floor. It leaves out the user's own messages, redacted
+   * and silent ones, and replies in collapsed threads that the user does not follow; see
+   * docs/concepts/unread-counts.md.
    */
   unread?: string;
   /** muted is true if the user has muted the conversation. Its messages then do not count in `UnreadTotals.badge`. */
@@ -2815,7 +2830,7 @@ export interface Thread {
   first_unread_seq_id?: string;
   /** last_seq_id is the SeqId of the newest unread reply. It is 0 in a listing with `all`. */
   last_seq_id?: string;
-  /** active_at is the server time of the newest unread reply. It has no meaning in a listing with `all`. */
+  /** active_at is the server time of the newest unread reply. It is absent in a listing with `all`. */
   active_at?: string;
   /**
    * root is the message that the thread replies to. It is set only if the request has with_previews. It is absent if

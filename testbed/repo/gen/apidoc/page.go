@@ -23,8 +23,8 @@ Other pages have the [rules of the calls](calls.md), their [limits](limits.md), 
 Every call works over gRPC. A call without a stream also works [over HTTP](http.md): post its request as JSON to the
 path that has the name of its service. In JSON, 64-bit numbers are strings, bytes are base64, a Timestamp is RFC 3339
 text, and a Duration is a number of seconds with the suffix "s". Common calls have [shorter routes](#http-routes) too.
-A field that a request leaves out has the value 0, false or empty. Only a field whose type is a message or says
-"optional" can be absent, which differs from that value. [The glossary](glossary.md) defines the terms.
+A field that a request leaves out has the value 0, false or empty. Three kinds of fields tell that value from being
+absent: those marked "optional", those whose type is a message, and alternatives of which at most one is set.
 `
 
 var frontendCalls = []protoreflect.FullName{"Append", "Read", "Sync", "Tail", "Ack"}

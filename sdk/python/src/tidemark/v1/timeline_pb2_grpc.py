@@ -26,14 +26,18 @@ if _version_not_supported:
 
 
 class TimelineServiceStub:
-    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
-    calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
+    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend is the chat server that
+    calls the cluster for its users. It needs the first five calls: Append, Read, Sync, Tail and Ack. Any node accepts
+    every call, and a follower forwards writes to the leader.
 
-    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
-    participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
-    a grant gives to a caller. See docs/reference/glossary.md for all terms.
+    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. An entry is a message, or a revision entry
+    that records an edit or a redaction of an earlier message. Trimming deletes the oldest entries. A conversation is a
+    timeline with participants. An inbox is a timeline whose entries refer to messages of other timelines, and the
+    recipient set of a timeline lists the inboxes that get its messages.
 
-    A field that is one of several alternatives counts as set even if its value is 0, false or empty.
+    A cursor holds two marks of one reader in one timeline: the delivered mark and the read mark. A session read is a
+    read with `Consistency.session`, which sees at least what an earlier response has seen. A verb is a permission that a
+    grant gives to a caller. See docs/reference/glossary.md for all terms.
 
     An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
     docs/errors.md says whether the call took effect and whether to retry.
@@ -237,14 +241,18 @@ class TimelineServiceStub:
 
 
 class TimelineServiceServicer:
-    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
-    calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
+    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend is the chat server that
+    calls the cluster for its users. It needs the first five calls: Append, Read, Sync, Tail and Ack. Any node accepts
+    every call, and a follower forwards writes to the leader.
 
-    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
-    participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
-    a grant gives to a caller. See docs/reference/glossary.md for all terms.
+    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. An entry is a message, or a revision entry
+    that records an edit or a redaction of an earlier message. Trimming deletes the oldest entries. A conversation is a
+    timeline with participants. An inbox is a timeline whose entries refer to messages of other timelines, and the
+    recipient set of a timeline lists the inboxes that get its messages.
 
-    A field that is one of several alternatives counts as set even if its value is 0, false or empty.
+    A cursor holds two marks of one reader in one timeline: the delivered mark and the read mark. A session read is a
+    read with `Consistency.session`, which sees at least what an earlier response has seen. A verb is a permission that a
+    grant gives to a caller. See docs/reference/glossary.md for all terms.
 
     An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
     docs/errors.md says whether the call took effect and whether to retry.
@@ -757,14 +765,18 @@ def add_TimelineServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class TimelineService:
-    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend needs the first five
-    calls: Append, Read, Sync, Tail and Ack. Any node accepts every call, and a follower forwards writes to the leader.
+    """TimelineService stores and reads timelines, which are ordered lists of messages. A frontend is the chat server that
+    calls the cluster for its users. It needs the first five calls: Append, Read, Sync, Tail and Ack. Any node accepts
+    every call, and a follower forwards writes to the leader.
 
-    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. A conversation is a timeline with
-    participants. An inbox is a timeline whose entries refer to messages of other timelines. A verb is a permission that
-    a grant gives to a caller. See docs/reference/glossary.md for all terms.
+    Each entry of a timeline has a SeqId: 1, 2, 3 and so on, without gaps. An entry is a message, or a revision entry
+    that records an edit or a redaction of an earlier message. Trimming deletes the oldest entries. A conversation is a
+    timeline with participants. An inbox is a timeline whose entries refer to messages of other timelines, and the
+    recipient set of a timeline lists the inboxes that get its messages.
 
-    A field that is one of several alternatives counts as set even if its value is 0, false or empty.
+    A cursor holds two marks of one reader in one timeline: the delivered mark and the read mark. A session read is a
+    read with `Consistency.session`, which sees at least what an earlier response has seen. A verb is a permission that a
+    grant gives to a caller. See docs/reference/glossary.md for all terms.
 
     An error carries a google.rpc.ErrorInfo with the domain "tidemark" and a stable reason. For each reason,
     docs/errors.md says whether the call took effect and whether to retry.
