@@ -70,8 +70,7 @@ func (r *Replica) findNeeds() (n needs) {
 // request sends what is due. What is on the screen comes first, and the inbox last.
 func (r *Replica) request() {
 	l := r.link
-	if r.ledger.Now.Before(l.PausedUntil) {
-		r.ledger.WakeAt(l.PausedUntil)
+	if !r.ledger.IsDue(l.PausedUntil) {
 		return
 	}
 	r.copies.Ask()

@@ -24,8 +24,7 @@ type pulled struct {
 func (x *Fetcher) Pull(timelines []*ledger.Timeline) {
 	sooner := func(a, b *ledger.Timeline) int { return x.stream.PullAt(a).Compare(x.stream.PullAt(b)) }
 	earliest := x.stream.PullAt(slices.MinFunc(timelines, sooner))
-	if x.ledger.Now.Before(earliest) {
-		x.ledger.WakeAt(earliest)
+	if !x.ledger.IsDue(earliest) {
 		return
 	}
 	timelines = x.inTurn(timelines)

@@ -21,8 +21,7 @@ func (m *Marks) IsAckDue() bool {
 	if m.ackAt.IsZero() {
 		m.ackAt = m.ledger.Now.Add(ackDelay)
 	}
-	if m.ledger.Now.Before(m.ackAt) {
-		m.ledger.WakeAt(m.ackAt)
+	if !m.ledger.IsDue(m.ackAt) {
 		return false
 	}
 	m.ackAt = time.Time{}

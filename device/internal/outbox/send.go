@@ -41,8 +41,7 @@ func (o *Outbox) mayFollow(op, last *record.Operation) bool {
 
 // Send sends the operations whose turn it is.
 func (o *Outbox) Send() {
-	if until := o.link.OutboxPausedUntil; o.ledger.Now.Before(until) {
-		o.ledger.WakeAt(until)
+	if !o.ledger.IsDue(o.link.OutboxPausedUntil) {
 		return
 	}
 	o.sendReady(func(t *ledger.Timeline, _ *record.Operation) bool {
