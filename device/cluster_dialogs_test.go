@@ -3,7 +3,6 @@ package device_test
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -13,7 +12,6 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/device/internal/direct"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/must"
 )
@@ -27,9 +25,6 @@ func (a *app) sums(want tidemark.UnreadTotals) {
 
 func TestClusterSettingsReachAllDevices(t *testing.T) {
 	byEachTransport(t, func(t *testing.T, c *cluster, dial device.Dialer) {
-		if path.Base(t.Name()) == "direct" {
-			dial = direct.PollingDialer(c.sdk, 50*time.Millisecond)
-		}
 		for _, id := range []tidemark.TimelineID{room, "conv/2", "conv/3", "conv/4"} {
 			c.join(id, "bob")
 			c.write(id, "hello")

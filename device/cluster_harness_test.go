@@ -15,7 +15,6 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
-	"tidemark/device/internal/direct"
 	"tidemark/internal/auth/signin"
 	"tidemark/messenger/gateway"
 	pb "tidemark/rpc/tidemarkv1"
@@ -70,10 +69,10 @@ func newCluster(t testing.TB, nodes int, o rpctest.Options) *cluster {
 	return c
 }
 
-// transports has the ways to a cluster.
+// transports has the ways to a cluster. Version 1 is what an app's own transport speaks.
 var transports = map[string]func(*cluster) device.Dialer{
 	"websocket": func(c *cluster) device.Dialer { return device.WebSocket(nil, c.gateway().URL) },
-	"direct":    func(c *cluster) device.Dialer { return direct.Dialer(c.sdk) },
+	"version1":  func(c *cluster) device.Dialer { return device.WebSocket(nil, c.gateway().URL).Version1() },
 }
 
 // byEachTransport runs a test with a new cluster of one node for each transport.

@@ -42,7 +42,6 @@ func TestClusterChat(t *testing.T) {
 		laptop.hasUnread(room, 2)
 		must.Get(0, bob.MarkRead(room, 1))
 		bob.knows(room, "the mark is sent", func(t device.Timeline) bool { return t.ReadAcked == 1 && t.Unread == 1 })
-		laptop.SetOnline(true) // without a gateway there is no receipt
 		laptop.hasUnread(room, 1)
 		eventually(t, "the cluster knows what the laptop has stored", func() bool {
 			cursors := must.Get(c.sdk.CursorsIn(t.Context(), "bob#laptop", []tidemark.TimelineID{room}))
@@ -117,7 +116,7 @@ func TestClusterLosesGatewayAndLeader(t *testing.T) {
 		return device.WebSocket(nil, first.URL)(ctx)
 	}
 	alice, bob := newApp(t, dial, "alice", "phone").start(), newApp(t, dial, "bob", "phone").start()
-	bot := newApp(t, transports["direct"](c), "bot", "server").start()
+	bot := newApp(t, transports["version1"](c), "bot", "server").start()
 	alice.say(room, numbers(1, 20)...)
 	bob.told(device.Arrived, 1)
 	first.kill()

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"tidemark/client"
 	"tidemark/device"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/longstop"
@@ -16,8 +15,6 @@ func TestClusterWithholds(t *testing.T) {
 	t.Parallel()
 	var clock longstop.Clock
 	c := newCluster(t, 1, clock.Options())
-	c.sdk = must.Get(c.credentials.Client(c.Addresses(), client.WithWithheld()))
-	t.Cleanup(func() { c.sdk.Close() })
 	const other = "conv/2"
 	c.join(room, "bob")
 	c.join(other, "bob")

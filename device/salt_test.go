@@ -9,7 +9,6 @@ import (
 
 	"tidemark"
 	"tidemark/device"
-	"tidemark/device/internal/direct"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/must"
 	"tidemark/testbed/rpctest"
@@ -19,7 +18,7 @@ func saltWorld(t *testing.T) (*cluster, *app) {
 	c := newCluster(t, 1, rpctest.Options{})
 	c.join("conv/1", "alice")
 	c.write("conv/1", "hi")
-	return c, newApp(t, direct.Dialer(c.sdk), "alice", "phone")
+	return c, newApp(t, transports["version1"](c), "alice", "phone")
 }
 
 func TestARecalledTextCannotBeGuessed(t *testing.T) {
