@@ -29,29 +29,13 @@ export const verdicts: ReadonlyMap<string, Verdict> = new Map([
   ...judge("unknown", "OUTCOME_UNKNOWN INTERNAL"),
 ]);
 
+/** The classes of errors by their reasons. Some have none, such as ClosedError and WebhookError. */
+const classes = new Map<string, typeof errors.TidemarkError>();
 // Whether an outcome is unknown depends on all attempts of a call, so no single status becomes an OutcomeUnknownError.
-const classes = new Map<string, typeof errors.TidemarkError>([
-  ["OVERLOADED", errors.OverloadedError],
-  ["NO_LEADER", errors.NoLeaderError],
-  ["DISK_FULL", errors.DiskFullError],
-  ["ARCHIVE_UNAVAILABLE", errors.ArchiveUnavailableError],
-  ["ARCHIVE_DAMAGED", errors.ArchiveDamagedError],
-  ["DEADLINE_EXCEEDED", errors.DeadlineExceededError],
-  ["INVALID_ARGUMENT", errors.InvalidArgumentError],
-  ["MESSAGE_ID_CONFLICT", errors.MessageIdConflictError],
-  ["SEQUENCE_CONFLICT", errors.SequenceConflictError],
-  ["RECIPIENTS_CONFLICT", errors.RecipientsConflictError],
-  ["REVISION_CONFLICT", errors.RevisionConflictError],
-  ["REDACTED", errors.RedactedError],
-  ["TIMELINE_NOT_FOUND", errors.TimelineNotFoundError],
-  ["MESSAGE_NOT_FOUND", errors.MessageNotFoundError],
-  ["CHANGES_TRIMMED", errors.ChangesTrimmedError],
-  ["HISTORY_CHANGED", errors.HistoryChangedError],
-  ["DIVERGED", errors.DivergedError],
-  ["UNAUTHENTICATED", errors.UnauthenticatedError],
-  ["PERMISSION_DENIED", errors.PermissionDeniedError],
-  ["UPGRADE_INCOMPLETE", errors.UpgradeIncompleteError],
-]);
+for (const kind of Object.values(errors) as (typeof errors.TidemarkError)[]) {
+  const { reason } = new kind("");
+  if (reason && reason !== "OUTCOME_UNKNOWN") classes.set(reason, kind);
+}
 
 const deniedCodes = [status.UNIMPLEMENTED, status.UNAUTHENTICATED, status.PERMISSION_DENIED];
 const finalCodes = [
