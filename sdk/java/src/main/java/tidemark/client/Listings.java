@@ -1,28 +1,15 @@
 package tidemark.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
-import tidemark.api.Cursor;
-import tidemark.api.Dialog;
 import tidemark.api.Direction;
-import tidemark.api.ListCursorsRequest;
-import tidemark.api.ListCursorsResponse;
-import tidemark.api.ListDialogsRequest;
-import tidemark.api.ListDialogsResponse;
-import tidemark.api.ListParticipantsRequest;
-import tidemark.api.ListParticipantsResponse;
-import tidemark.api.ListThreadsRequest;
-import tidemark.api.ListThreadsResponse;
-import tidemark.api.ListTimelinesRequest;
-import tidemark.api.ListTimelinesResponse;
-import tidemark.api.Participant;
 import tidemark.api.ReadRequest;
 import tidemark.api.ReadResponse;
-import tidemark.api.Timeline;
 import tidemark.api.TimelineServiceGrpc;
 
 /** Fetches listings page by page. */
@@ -60,34 +47,15 @@ final class Listings {
     return new Pages.Page<>(messages, more ? () -> read(client, next.build(), items) : null);
   }
 
-  static Pages<Cursor> cursors(TidemarkClient client, ListCursorsRequest request) {
-    return new Pages<>(() -> list(client,
-        TimelineServiceGrpc.getListCursorsMethod(), request, ListCursorsResponse::getCursorsList));
-  }
-
-  static Pages<Timeline> timelines(TidemarkClient client, ListTimelinesRequest request) {
-    return new Pages<>(() -> list(client,
-        TimelineServiceGrpc.getListTimelinesMethod(), request, ListTimelinesResponse::getTimelinesList));
-  }
-
-  static Pages<Participant> participants(TidemarkClient client, ListParticipantsRequest request) {
-    return new Pages<>(() -> list(client,
-        TimelineServiceGrpc.getListParticipantsMethod(), request, ListParticipantsResponse::getParticipantsList));
-  }
-
-  static Pages<Dialog> dialogs(TidemarkClient client, ListDialogsRequest request) {
-    return new Pages<>(() -> list(client,
-        TimelineServiceGrpc.getListDialogsMethod(), request, ListDialogsResponse::getDialogsList));
-  }
-
-  static Pages<tidemark.api.Thread> threads(TidemarkClient client, ListThreadsRequest request) {
-    return new Pages<>(() -> list(client,
-        TimelineServiceGrpc.getListThreadsMethod(), request, ListThreadsResponse::getThreadsList));
+  /** Returns the items of all pages of a listing. {@code items} takes them from one page. */
+  static <Q extends Message, R extends Message, T> Pages<T> all(
+      TidemarkClient client, MethodDescriptor<Q, R> method, Q request, Function<R, List<T>> items) {
+    return new Pages<>(() -> list(client, method, request, items));
   }
 
   /** All listings have the same fields for pages. */
   @SuppressWarnings("unchecked") // a message's builder builds the same type
-  static <Q extends com.google.protobuf.Message, R extends com.google.protobuf.Message, T> Pages.Page<T> list(
+  private static <Q extends Message, R extends Message, T> Pages.Page<T> list(
       TidemarkClient client, MethodDescriptor<Q, R> method, Q request, Function<R, List<T>> items) {
     R page = client.call(method, request);
     var token = (String) page.getField(page.getDescriptorForType().findFieldByName("next_page_token"));

@@ -258,12 +258,12 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the cursors of a timeline, or the conversations of a reader with their unread counts. */
   public Pages<Cursor> cursors(ListCursorsRequest request) {
-    return Listings.cursors(this, request);
+    return Listings.all(this, TimelineServiceGrpc.getListCursorsMethod(), request, page -> page.getCursorsList());
   }
 
   /** Lists timelines. */
   public Pages<Timeline> timelines(ListTimelinesRequest request) {
-    return Listings.timelines(this, request);
+    return Listings.all(this, TimelineServiceGrpc.getListTimelinesMethod(), request, page -> page.getTimelinesList());
   }
 
   /** Adds, changes and removes participants, all or none. The client makes an id for a message without one. */
@@ -274,7 +274,8 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the participants of a timeline, or the timelines of a user. */
   public Pages<Participant> participants(ListParticipantsRequest request) {
-    return Listings.participants(this, request);
+    return Listings.all(this, TimelineServiceGrpc.getListParticipantsMethod(), request,
+        page -> page.getParticipantsList());
   }
 
   /** Mutes, pins, hides and marks up to 100 conversations for one user, all or none. */
@@ -289,7 +290,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the dialogs of a user: the pinned ones, then the others, each by latest activity. */
   public Pages<Dialog> dialogs(ListDialogsRequest request) {
-    return Listings.dialogs(this, request);
+    return Listings.all(this, TimelineServiceGrpc.getListDialogsMethod(), request, page -> page.getDialogsList());
   }
 
   /** Returns one page of {@link #dialogs}, with the user's totals and the token of the next page. */
@@ -304,7 +305,7 @@ public final class TidemarkClient implements AutoCloseable {
 
   /** Lists the collapsed threads that a user follows and that have unread replies, the latest reply first. */
   public Pages<tidemark.api.Thread> threads(ListThreadsRequest request) {
-    return Listings.threads(this, request);
+    return Listings.all(this, TimelineServiceGrpc.getListThreadsMethod(), request, page -> page.getThreadsList());
   }
 
   /** Returns the calls that change and list whom a user has blocked. */
