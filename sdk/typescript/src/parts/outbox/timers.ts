@@ -9,8 +9,6 @@ import { timerOf, type Operation } from "../../timeline.js";
 import type { AppendRequest, GatewayFrame, Message } from "../../wire.js";
 import type { Tracked } from "../ledger/tracked.js";
 
-export const isTimed = (op: Operation): boolean => !!(op.expiresAt || op.timerSeconds);
-
 /** Gives a new append the timer that the user sees. Without a dialog, nothing keeps that up to date. */
 export function giveTimer(t: Tracked, op: Prepared): void {
   if (takesTimer(op) && t.dialog?.exists) op.timerSeconds ??= t.timerSeconds || undefined;
