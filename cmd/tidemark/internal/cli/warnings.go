@@ -141,10 +141,8 @@ func (a *app) warnOfWildcards(cmd *cobra.Command, args []string) {
 func (a *app) anyTimelineBegins(ctx context.Context, prefix string) bool {
 	ctx, cancel := context.WithTimeout(ctx, kit.LookupLimit)
 	defer cancel()
-	var count uint64
-	err := a.Call(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		count, err = c.CountTimelines(ctx, prefix)
-		return err
+	count, err := a.Ask(ctx, func(ctx context.Context, c *client.Client) (uint64, error) {
+		return c.CountTimelines(ctx, prefix)
 	})
 	return err == nil && count > 0
 }

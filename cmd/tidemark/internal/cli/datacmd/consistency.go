@@ -15,12 +15,15 @@ import (
 
 // ConsistencyFlags select the consistency of a read.
 type ConsistencyFlags struct {
+	// Chosen is what the flags ask for. It is set before the command runs.
+	Chosen client.Consistency
+
 	consistency  string
 	position     string
 	maxStaleness time.Duration
 }
 
-// Register adds the flags to a command.
+// Register adds the flags to a command, and takes its PreRunE to check them.
 func (f *ConsistencyFlags) Register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.consistency, "consistency", "linearizable",
@@ -29,10 +32,13 @@ func (f *ConsistencyFlags) Register(cmd *cobra.Command) {
 	flags.DurationVar(&f.maxStaleness, "max-staleness", 0,
 		"for --consistency local: how old the data of the node may be; 0 for no limit")
 	kit.Complete(cmd, "consistency", "linearizable", "session", "local")
+	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
+		f.Chosen, err = f.parse()
+		return err
+	}
 }
 
-// Value returns the consistency that the flags ask for, or a usage error.
-func (f *ConsistencyFlags) Value() (client.Consistency, error) {
+func (f *ConsistencyFlags) parse() (client.Consistency, error) {
 	if f.position != "" && f.consistency != "session" || f.maxStaleness != 0 && f.consistency != "local" {
 		return client.Consistency{}, exit.Usagef(
 			"--position needs --consistency session, and --max-staleness needs --consistency local")

@@ -154,10 +154,6 @@ func cursorsCommand(a *kit.App) *cobra.Command {
   tidemark cursors --reader alice conv/7 conv/42`,
 		Args: timelineOrReader,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
 			if slices.Equal(args, []string{timeline}) {
 				args = nil
 			}
@@ -170,7 +166,7 @@ func cursorsCommand(a *kit.App) *cobra.Command {
 			if len(args) > 0 && (reader == "" || byActivity) {
 				return exit.Usagef("timeline ids need --reader, and exclude --by-activity")
 			}
-			options := []client.ListOption{chosen}
+			options := []client.ListOption{consistency.Chosen}
 			if readAtLeast > 0 {
 				options = append(options, client.ReadAtLeast(tidemark.SeqID(readAtLeast)))
 			}
@@ -179,7 +175,7 @@ func cursorsCommand(a *kit.App) *cobra.Command {
 					return countCursors(ctx, a, c, tidemark.TimelineID(timeline), options)
 				}
 				if len(args) > 0 {
-					cursors, err := c.CursorsIn(ctx, tidemark.ReaderID(reader), TimelineIDs(args), chosen)
+					cursors, err := c.CursorsIn(ctx, tidemark.ReaderID(reader), TimelineIDs(args), consistency.Chosen)
 					return printPartial(a, cursors, err)
 				}
 				list := c.TimelineCursors(ctx, tidemark.TimelineID(timeline), options...)

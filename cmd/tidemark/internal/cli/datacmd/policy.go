@@ -266,12 +266,8 @@ func policyListCommand(a *kit.App) *cobra.Command {
 		Short: "List the retention policies",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				policies, err := c.Policies(ctx, chosen)
+				policies, err := c.Policies(ctx, consistency.Chosen)
 				if err != nil {
 					return err
 				}

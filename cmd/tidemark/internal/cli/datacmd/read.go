@@ -77,15 +77,11 @@ as a table shows it, stands for that whole millisecond.`,
 }
 
 func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
-	consistency, err := f.ConsistencyFlags.Value()
-	if err != nil {
-		return nil, err
-	}
 	options, err := f.bounds.options(cmd)
 	if err != nil {
 		return nil, err
 	}
-	options = append(append(options, consistency, client.MaxBytes(f.maxBytes)), f.filters(cmd)...)
+	options = append(append(options, f.Chosen, client.MaxBytes(f.maxBytes)), f.filters(cmd)...)
 	if !f.all {
 		if f.limit < 1 || f.limit > tidemark.MaxPageMessages {
 			return nil, exit.Usagef("--limit must be 1 to %d; it is %d (--all reads everything)",
@@ -176,13 +172,8 @@ func readPage(
 // readAll streams a timeline. It may take any time, but a message must arrive at least once in
 // --timeout.
 func readAll(ctx context.Context, a *kit.App, timeline tidemark.TimelineID, options []client.ReadOption) error {
-	c, err := a.Client(client.WithWithheld())
-	if err != nil {
-		return err
-	}
-	defer c.Close()
 	out := newMessagePrinter(a)
-	err = a.Watch(ctx, func(ctx context.Context, progress func()) error {
+	err := a.Stream(ctx, func(ctx context.Context, c *client.Client, progress func()) error {
 		for message, err := range c.Messages(ctx, timeline, options...) {
 			if err != nil {
 				return err
@@ -193,7 +184,7 @@ func readAll(ctx context.Context, a *kit.App, timeline tidemark.TimelineID, opti
 			}
 		}
 		return nil
-	})
+	}, client.WithWithheld())
 	if err != nil {
 		return err
 	}
@@ -210,18 +201,14 @@ func getCommand(a *kit.App) *cobra.Command {
 		Example: "  tidemark get conv/42 7",
 		Args:    timelineAndSeq,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
 			timeline, as := tidemark.TimelineID(args[0]), tidemark.ReaderID(reader)
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				var message client.Message
 				var err error
 				if cmd.Flags().Changed("message-id") {
-					message, err = c.GetByIDAs(ctx, as, timeline, tidemark.MessageID(id), chosen)
+					message, err = c.GetByIDAs(ctx, as, timeline, tidemark.MessageID(id), consistency.Chosen)
 				} else {
-					message, err = c.GetAs(ctx, as, timeline, tidemark.SeqID(seq), chosen)
+					message, err = c.GetAs(ctx, as, timeline, tidemark.SeqID(seq), consistency.Chosen)
 				}
 				if err != nil {
 					return err

@@ -47,12 +47,8 @@ that it was read from. If a timeline id contains a =, it needs =SEQID after it.`
 			if err != nil {
 				return err
 			}
-			consistency, err := f.ConsistencyFlags.Value()
-			if err != nil {
-				return err
-			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				return runSync(ctx, a, c, &f, request, consistency)
+				return runSync(ctx, a, c, &f, request)
 			})
 		},
 	}
@@ -106,19 +102,16 @@ func parseKnown(text string) (known client.Digest, err error) {
 	return known, err
 }
 
-func runSync(
-	ctx context.Context, a *kit.App, c *client.Client, f *syncFlags, request client.SyncRequest,
-	consistency client.Consistency,
-) error {
+func runSync(ctx context.Context, a *kit.App, c *client.Client, f *syncFlags, request client.SyncRequest) error {
 	document := syncDocument{Timelines: []syncTimelineDocument{}}
 	var timelines []client.SyncedTimeline
 	if f.all {
 		var err error
-		if timelines, err = Collect(c.SyncAll(ctx, request, consistency)); err != nil {
+		if timelines, err = Collect(c.SyncAll(ctx, request, f.Chosen)); err != nil {
 			return err
 		}
 	} else {
-		synced, err := c.Sync(ctx, request, consistency)
+		synced, err := c.Sync(ctx, request, f.Chosen)
 		if err != nil {
 			return err
 		}

@@ -32,10 +32,6 @@ which may be an edit or a redaction. Activity is the time of the last message th
   tidemark timelines --sort bytes --top 10
   tidemark timelines conv/7 conv/42`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
 			if len(args) > 0 && prefix != "" {
 				return exit.Usagef("--prefix excludes timeline ids")
 			}
@@ -48,16 +44,16 @@ which may be an edit or a redaction. Activity is the time of the last message th
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if count {
-					return countTimelines(ctx, a, c, prefix, chosen)
+					return countTimelines(ctx, a, c, prefix, consistency.Chosen)
 				}
 				if len(args) > 0 {
-					return namedTimelines(ctx, a, c, args, chosen)
+					return namedTimelines(ctx, a, c, args, consistency.Chosen)
 				}
 				var timelines []client.Timeline
 				if order == tidemarkv1.TimelineOrder_TIMELINE_ORDER_UNSPECIFIED {
-					timelines, err = Collect(c.Timelines(ctx, prefix, chosen))
+					timelines, err = Collect(c.Timelines(ctx, prefix, consistency.Chosen))
 				} else {
-					timelines, err = c.TopTimelines(ctx, prefix, order, sorting.top, chosen)
+					timelines, err = c.TopTimelines(ctx, prefix, order, sorting.top, consistency.Chosen)
 				}
 				if err != nil {
 					return err

@@ -29,11 +29,7 @@ messages of another differs from it.`,
 		Example: "  tidemark verify conv/42 --endpoints 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
-			return verifyTimeline(cmd.Context(), a, tidemark.TimelineID(args[0]), chosen)
+			return verifyTimeline(cmd.Context(), a, tidemark.TimelineID(args[0]), consistency.Chosen)
 		},
 	}
 	consistency.Register(cmd)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 
+	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/transfer"
@@ -147,13 +148,8 @@ func importAlike(ctx context.Context, a *kit.App, names []string, f *importFlags
 
 // repeatRemovals reports to standard error, because standard output has one summary.
 func repeatRemovals(ctx context.Context, a *kit.App, salvage *transfer.Salvage) error {
-	c, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer c.Close()
 	var done transfer.Repeated
-	err = a.Watch(ctx, func(ctx context.Context, progress func()) error {
+	err := a.Stream(ctx, func(ctx context.Context, c *client.Client, progress func()) error {
 		return salvage.Repeat(ctx, c, &done, progress)
 	})
 	if err == nil && done != (transfer.Repeated{}) {

@@ -97,5 +97,27 @@ func (a *App) Call(ctx context.Context, f func(context.Context, *client.Client) 
 	return f(ctx, c)
 }
 
+// Ask is Call for a call with a result.
+func (a *App) Ask[T any](ctx context.Context, f func(context.Context, *client.Client) (T, error)) (T, error) {
+	var result T
+	err := a.Call(ctx, func(ctx context.Context, c *client.Client) (err error) {
+		result, err = f(ctx, c)
+		return err
+	})
+	return result, err
+}
+
+// Stream is Call for work of any length. f must call progress at least once in --timeout.
+func (a *App) Stream(
+	ctx context.Context, f func(ctx context.Context, c *client.Client, progress func()) error, options ...client.Option,
+) error {
+	c, err := a.Client(options...)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	return a.Watch(ctx, func(ctx context.Context, progress func()) error { return f(ctx, c, progress) })
+}
+
 // LookupLimit bounds a call that only decides about a warning.
 const LookupLimit = 3 * time.Second

@@ -18,7 +18,7 @@ type ProgressBar struct {
 	bar  *progressbar.ProgressBar
 	// done returns the bytes processed so far; nil if the bar counts items.
 	done func() int64
-	// inPercent says that done returns a percentage instead.
+	// inPercent says that the bar shows no count of messages.
 	inPercent bool
 	begin     time.Time
 	items     atomic.Int64
@@ -35,10 +35,13 @@ func (a *App) Progress(verb string, total int64, done func() int64) *ProgressBar
 	return (&ProgressBar{app: a, verb: verb, done: done, begin: time.Now()}).start(total)
 }
 
-// ProgressOf starts a bar for work that has no messages. The function percent returns how far it is.
-func (a *App) ProgressOf(verb string, percent func() int64) *ProgressBar {
-	return (&ProgressBar{app: a, verb: verb, done: percent, inPercent: true}).start(100)
+// ProgressOf starts a bar for work that has no messages. SetPercent says how far it is.
+func (a *App) ProgressOf(verb string) *ProgressBar {
+	return (&ProgressBar{app: a, verb: verb, inPercent: true}).start(100)
 }
+
+// SetPercent moves a bar of ProgressOf.
+func (p *ProgressBar) SetPercent(percent int64) { p.items.Store(percent) }
 
 func (p *ProgressBar) start(total int64) *ProgressBar {
 	file, ok := p.app.Err.(*os.File)

@@ -33,11 +33,7 @@ caller needs the verb append-as on settings/USER for that. It is safe to repeat 
 				change := tidemark.BlockChange{Block: asPrincipals(block), Unblock: asPrincipals(unblock)}
 				return updateBlocks(cmd.Context(), a, user, change)
 			}
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
-			return listBlocks(cmd.Context(), a, user, chosen)
+			return listBlocks(cmd.Context(), a, user, consistency.Chosen)
 		},
 	}
 	consistency.Register(cmd)

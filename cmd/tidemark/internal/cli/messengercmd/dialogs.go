@@ -60,27 +60,19 @@ func listDialogs(a *kit.App, cmd *cobra.Command, f *dialogsFlags, user tidemark.
 	if f.limit < 0 {
 		return exit.Usagef("--limit must not be negative; it is %d", f.limit)
 	}
-	consistency, err := f.consistency.Value()
-	if err != nil {
-		return err
-	}
-	l := dialogLister{user: user, options: []client.DialogOption{consistency, client.DialogPrefix(f.prefix)}}
+	l := dialogLister{user: user, options: []client.DialogOption{f.consistency.Chosen, client.DialogPrefix(f.prefix)}}
 	if f.hidden {
 		l.options = append(l.options, client.HiddenDialogs())
 	}
 	if f.previews {
 		l.options = append(l.options, client.DialogPreviews())
 	}
-	if l.c, err = a.Client(); err != nil {
-		return err
-	}
-	defer l.c.Close()
 	syncs := cmd.Flags().Changed("since")
-	err = a.Watch(cmd.Context(), func(ctx context.Context, progress func()) error {
+	err := a.Stream(cmd.Context(), func(ctx context.Context, c *client.Client, progress func()) error {
 		if syncs {
-			return l.sync(ctx, f.since, progress)
+			return l.sync(ctx, c, f.since, progress)
 		}
-		return l.list(ctx, f.limit, progress)
+		return l.list(ctx, c, f.limit, progress)
 	})
 	if err != nil {
 		return err
@@ -100,20 +92,19 @@ func listDialogs(a *kit.App, cmd *cobra.Command, f *dialogsFlags, user tidemark.
 
 // dialogLister joins the pages of a list, or the answers about what is new, in DialogChanges.
 type dialogLister struct {
-	c       *client.Client
 	user    tidemark.Principal
 	options []client.DialogOption
 	client.DialogChanges
 }
 
 // list takes all dialogs if limit is 0.
-func (l *dialogLister) list(ctx context.Context, limit int, progress func()) error {
+func (l *dialogLister) list(ctx context.Context, c *client.Client, limit int, progress func()) error {
 	for token := ""; ; {
 		size := tidemark.MaxListItems
 		if limit > 0 {
 			size = min(size, limit-len(l.Dialogs))
 		}
-		page, err := l.c.ListDialogs(ctx, l.user, token, append(l.options, client.DialogPageSize(size))...)
+		page, err := c.ListDialogs(ctx, l.user, token, append(l.options, client.DialogPageSize(size))...)
 		if err != nil {
 			return err
 		}
@@ -128,13 +119,13 @@ func (l *dialogLister) list(ctx context.Context, limit int, progress func()) err
 }
 
 // sync keeps the last word about each timeline, which may come in several answers.
-func (l *dialogLister) sync(ctx context.Context, since string, progress func()) error {
+func (l *dialogLister) sync(ctx context.Context, c *client.Client, since string, progress func()) error {
 	if since != sinceStart {
 		l.Token = since
 	}
 	latest := map[tidemark.TimelineID]*client.Dialog{} // nil after a removal
 	for more := true; more; {
-		changes, err := l.c.SyncDialogs(ctx, l.user, l.Token, l.options...)
+		changes, err := c.SyncDialogs(ctx, l.user, l.Token, l.options...)
 		if err != nil {
 			return err
 		}

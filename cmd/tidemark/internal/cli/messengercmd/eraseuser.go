@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
@@ -86,13 +85,12 @@ func eraseUser(ctx context.Context, a *kit.App, user tidemark.Principal) error {
 		return err
 	}
 	defer c.Close()
-	var percent atomic.Int64
-	bar := a.ProgressOf("searching", percent.Load)
+	bar := a.ProgressOf("searching")
 	var done client.UserErased
 	err = a.Watch(ctx, func(ctx context.Context, progress func()) (err error) {
 		done, err = c.EraseUser(ctx, user, func(now client.UserErased) {
 			progress()
-			percent.Store(int64(100 * now.Searched / max(now.Total, 1)))
+			bar.SetPercent(int64(100 * now.Searched / max(now.Total, 1)))
 		})
 		return err
 	})

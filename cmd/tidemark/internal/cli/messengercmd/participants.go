@@ -228,22 +228,13 @@ func setParticipants(
 
 // listParticipants lists those of the timeline in args, or the participations of --user: all, or that in the timeline.
 func listParticipants(ctx context.Context, a *kit.App, f *participantFlags, args []string) error {
-	consistency, err := f.consistency.Value()
-	if err != nil {
-		return err
-	}
-	c, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer c.Close()
 	documents := []kit.ParticipantDocument{}
-	err = a.Watch(ctx, func(ctx context.Context, progress func()) error {
+	err := a.Stream(ctx, func(ctx context.Context, c *client.Client, progress func()) error {
 		var all iter.Seq2[tidemark.Participant, error]
 		if f.user != "" {
-			all = c.Participations(ctx, tidemark.Principal(f.user), consistency)
+			all = c.Participations(ctx, tidemark.Principal(f.user), f.consistency.Chosen)
 		} else {
-			all = c.Participants(ctx, tidemark.TimelineID(args[0]), consistency)
+			all = c.Participants(ctx, tidemark.TimelineID(args[0]), f.consistency.Chosen)
 		}
 		for p, err := range all {
 			progress()

@@ -32,11 +32,7 @@ conversation, use "tidemark participants --remove".`,
 			timeline := tidemark.TimelineID(args[0])
 			changes := replace || len(add) > 0 || len(remove) > 0
 			if !changes {
-				chosen, err := consistency.Value()
-				if err != nil {
-					return err
-				}
-				return listRecipients(cmd.Context(), a, timeline, chosen)
+				return listRecipients(cmd.Context(), a, timeline, consistency.Chosen)
 			}
 			change := tidemark.RecipientChange{
 				Replace: replace, Add: datacmd.TimelineIDs(add), Remove: datacmd.TimelineIDs(remove),

@@ -26,10 +26,6 @@ messages. Unread counts and own reactions are those of --reader, or else of the 
   tidemark tags conv/42 --summary 17`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
 			query := client.TagQuery{Tags: tags, Reader: tidemark.ReaderID(reader)}
 			for _, text := range seqs {
 				seq, err := datacmd.ParseSeqID(text)
@@ -39,7 +35,7 @@ messages. Unread counts and own reactions are those of --reader, or else of the 
 				query.SeqIDs = append(query.SeqIDs, seq)
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				counts, err := c.CountTags(ctx, tidemark.TimelineID(args[0]), query, chosen)
+				counts, err := c.CountTags(ctx, tidemark.TimelineID(args[0]), query, consistency.Chosen)
 				if err != nil {
 					return err
 				}

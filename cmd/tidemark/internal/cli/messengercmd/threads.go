@@ -56,17 +56,13 @@ func (f *threadsFlags) list(
 	if f.limit < 0 {
 		return nil, exit.Usagef("--limit must not be negative; it is %d", f.limit)
 	}
-	consistency, err := f.consistency.Value()
-	if err != nil {
-		return nil, err
-	}
 	options := []client.DialogOption{
-		consistency, client.DialogPrefix(f.prefix), client.ThreadsIn(tidemark.TimelineID(f.timeline)),
+		f.consistency.Chosen, client.DialogPrefix(f.prefix), client.ThreadsIn(tidemark.TimelineID(f.timeline)),
 	}
 	if f.previews {
 		options = append(options, client.DialogPreviews())
 	}
-	err = a.Call(ctx, func(ctx context.Context, c *client.Client) error {
+	err := a.Call(ctx, func(ctx context.Context, c *client.Client) error {
 		for thread, err := range c.Threads(ctx, user, options...) {
 			if err != nil {
 				return err

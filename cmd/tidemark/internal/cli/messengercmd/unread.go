@@ -28,10 +28,6 @@ mentions are printed if there are any.`,
   tidemark unread alice --timeline conv/42 --timeline inbox/alice`,
 		Args: cobra.RangeArgs(1, tidemark.MaxUnreadUsers),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen, err := consistency.Value()
-			if err != nil {
-				return err
-			}
 			queries := make([]tidemark.UnreadQuery, len(args))
 			for i, user := range args {
 				queries[i] = tidemark.UnreadQuery{
@@ -39,7 +35,7 @@ mentions are printed if there are any.`,
 				}
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				users, err := c.GetUnread(ctx, queries, chosen, client.DialogPrefix(prefix))
+				users, err := c.GetUnread(ctx, queries, consistency.Chosen, client.DialogPrefix(prefix))
 				if err != nil {
 					return err
 				}

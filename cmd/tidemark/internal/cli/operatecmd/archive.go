@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -31,7 +30,10 @@ trimmed or deleted becomes garbage. The leader deletes it after a grace, because
 }
 
 // insist asks the person at the terminal whether to go on. A script must give --yes.
-func insist(a *kit.App, danger string) error {
+func insist(a *kit.App, yes bool, danger string) error {
+	if yes {
+		return nil
+	}
 	if !a.Interactive {
 		return exit.Usagef("--yes must be given: %s", danger)
 	}
@@ -84,19 +86,13 @@ func confirmGrace(ctx context.Context, a *kit.App, grace time.Duration) error {
 	if grace > 0 {
 		backups += " that is older than " + kit.SpanText(grace)
 	}
-	return insist(a, backups+" may lose archived messages for good")
+	return insist(a, false, backups+" may lose archived messages for good")
 }
 
 func collectArchive(ctx context.Context, a *kit.App, grace *time.Duration) error {
-	c, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer c.Close()
 	var last *pb.CollectArchiveResponse
-	var percent atomic.Int64
-	bar := a.ProgressOf("collecting", percent.Load)
-	err = a.Watch(ctx, func(ctx context.Context, progress func()) error {
+	bar := a.ProgressOf("collecting")
+	err := a.Stream(ctx, func(ctx context.Context, c *client.Client, progress func()) error {
 		archive := c.Cluster().Archive()
 		before, err := archive.Status(ctx)
 		if err != nil {
@@ -104,7 +100,7 @@ func collectArchive(ctx context.Context, a *kit.App, grace *time.Duration) error
 		}
 		answered := func(r *pb.CollectArchiveResponse) {
 			progress()
-			percent.Store(collectedPercent(before, r))
+			bar.SetPercent(collectedPercent(before, r))
 		}
 		last, err = archive.Collect(ctx, client.CollectOptions{Grace: grace, Progress: answered})
 		return err

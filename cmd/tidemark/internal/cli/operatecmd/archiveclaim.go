@@ -29,15 +29,11 @@ and erasing in the original does not reach it. The command needs the verb admin.
 		Example: "  tidemark archive claim --yes",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if !yes {
-				if err := insist(a, "this cluster will write messages to the location of its --archive"); err != nil {
-					return err
-				}
-			}
-			var owner string
-			err := a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
-				owner, err = c.Cluster().Archive().Claim(ctx)
+			if err := insist(a, yes, "this cluster will write messages to the location of its --archive"); err != nil {
 				return err
+			}
+			owner, err := a.Ask(cmd.Context(), func(ctx context.Context, c *client.Client) (string, error) {
+				return c.Cluster().Archive().Claim(ctx)
 			})
 			if err != nil {
 				return err
@@ -77,19 +73,15 @@ marker is missing or old there, as after the loss of the bucket. Runs that are n
 }
 
 func adoptArchive(ctx context.Context, a *kit.App, owner string, yes bool) error {
-	var own bool
-	err := a.Call(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		own, err = isOwn(ctx, c, owner)
-		return err
-	})
+	own, err := a.Ask(ctx, func(ctx context.Context, c *client.Client) (bool, error) { return isOwn(ctx, c, owner) })
 	danger := "if cluster " + owner + " or another copy of it is ever used again, it loses archived messages"
 	outcome := "Its garbage is deleted after the grace, unless it turns out to be alive."
 	if own {
 		danger = "archived messages that are not in the leader's --archive count as lost from now on"
 		outcome = "The leader's archive is that of the cluster now. `tidemark archive verify` lists what it lacks."
 	}
-	if err == nil && !yes {
-		err = insist(a, danger)
+	if err == nil {
+		err = insist(a, yes, danger)
 	}
 	if err == nil {
 		err = a.Call(ctx, func(ctx context.Context, c *client.Client) error {

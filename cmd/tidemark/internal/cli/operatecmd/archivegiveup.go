@@ -24,10 +24,8 @@ The command refuses an object that can be read. It needs the verb admin, and the
 		Example: "  tidemark archive give-up 5f0c1e9a-7b3d-4c28-a6e1-f04b9d72c835.1/3/17-1000-9c1e4b07d2a86f35 --yes",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if !yes {
-				if err := insist(a, "the messages of this object are lost for good"); err != nil {
-					return err
-				}
+			if err := insist(a, yes, "the messages of this object are lost for good"); err != nil {
+				return err
 			}
 			return giveUpRun(cmd.Context(), a, args[0])
 		},
@@ -37,10 +35,8 @@ The command refuses an object that can be read. It needs the verb admin, and the
 }
 
 func giveUpRun(ctx context.Context, a *kit.App, object string) error {
-	var given *pb.GiveUpRunResponse
-	err := a.Call(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		given, err = c.Cluster().Archive().GiveUp(ctx, object)
-		return err
+	given, err := a.Ask(ctx, func(ctx context.Context, c *client.Client) (*pb.GiveUpRunResponse, error) {
+		return c.Cluster().Archive().GiveUp(ctx, object)
 	})
 	if err != nil {
 		return err

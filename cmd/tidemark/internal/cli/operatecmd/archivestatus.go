@@ -50,9 +50,8 @@ type archiveView struct {
 }
 
 func viewArchive(ctx context.Context, a *kit.App) (view archiveView, err error) {
-	err = a.Call(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		view.members, err = c.Cluster().Archive().Members(ctx)
-		return err
+	view.members, err = a.Ask(ctx, func(ctx context.Context, c *client.Client) ([]client.MemberArchive, error) {
+		return c.Cluster().Archive().Members(ctx)
 	})
 	for _, m := range view.members {
 		if view.GetArchiveStatusResponse == nil || m.Status.GetNode().GetLeader() {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
@@ -93,8 +92,7 @@ func walkArchive(ctx context.Context, a *kit.App, verb, prefix string, next arch
 		return nil, err
 	}
 	defer c.Close()
-	var percent atomic.Int64
-	bar := a.ProgressOf(verb, percent.Load)
+	bar := a.ProgressOf(verb)
 	defer bar.Close()
 	var d *walkDocument
 	var token string
@@ -113,7 +111,7 @@ func walkArchive(ctx context.Context, a *kit.App, verb, prefix string, next arch
 		token = step.GetNextPageToken()
 		passed += step.GetPassedRuns()
 		total = max(total, step.GetTotalRuns(), 1)
-		percent.Store(int64(min(99, 100*passed/total)))
+		bar.SetPercent(int64(min(99, 100*passed/total)))
 	}
 	return d, nil
 }

@@ -86,13 +86,8 @@ type auditDifferenceDocument struct {
 }
 
 func auditState(ctx context.Context, a *kit.App) error {
-	c, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer c.Close()
 	var audited client.Audited
-	err = a.Watch(ctx, func(ctx context.Context, progress func()) (err error) {
+	err := a.Stream(ctx, func(ctx context.Context, c *client.Client, progress func()) (err error) {
 		audited, err = c.Cluster().Audit(ctx, func(client.Audited) { progress() })
 		return err
 	})

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
@@ -72,8 +71,7 @@ func runErase(ctx context.Context, a *kit.App, urls []string) error {
 		return err
 	}
 	indexes := make([]erasedDocument, len(urls))
-	var done atomic.Int64
-	bar := a.ProgressOf("erasing indexes", done.Load)
+	bar := a.ProgressOf("erasing indexes")
 	for i, server := range servers {
 		_, failed := server.EraseIndex(ctx, &pb.EraseIndexRequest{})
 		if failed != nil {
@@ -81,7 +79,7 @@ func runErase(ctx context.Context, a *kit.App, urls []string) error {
 		}
 		indexes[i] = erased(erasedDocument{URL: urls[i], Erased: failed == nil}, failed)
 		err = errors.Join(err, failed)
-		done.Store(int64(100 * (i + 1) / len(servers)))
+		bar.SetPercent(int64(100 * (i + 1) / len(servers)))
 	}
 	bar.Close()
 	document := map[string]any{"nodes": nodes, "search_servers": indexes}
@@ -98,19 +96,13 @@ func runErase(ctx context.Context, a *kit.App, urls []string) error {
 
 // eraseNodes returns no documents if the erasure could not begin.
 func eraseNodes(ctx context.Context, a *kit.App) ([]erasedDocument, error) {
-	c, err := a.Client()
-	if err != nil {
-		return nil, err
-	}
-	defer c.Close()
-	var done atomic.Int64
-	bar := a.ProgressOf("erasing", done.Load)
+	bar := a.ProgressOf("erasing")
 	var members []client.Erased
-	err = a.Watch(ctx, func(ctx context.Context, progress func()) (err error) {
+	err := a.Stream(ctx, func(ctx context.Context, c *client.Client, progress func()) (err error) {
 		said := make(map[string]bool)
 		members, err = c.Cluster().Erase(ctx, func(members []client.Erased) {
 			progress()
-			done.Store(erasedPercent(members))
+			bar.SetPercent(erasedPercent(members))
 			for _, m := range members {
 				if line := fmt.Sprintf("%s waits: %s", m.NodeID, m.Waits); m.Waits != "" && !said[line] {
 					said[line] = true

@@ -92,10 +92,8 @@ func (s *backupSchedule) check(flags *pflag.FlagSet, target *backup.Place) error
 // fails keeps all that it has. Names and ages come from the cluster clock: a jump of this machine's clock would make
 // all backups expire.
 func backupOnSchedule(ctx context.Context, a *kit.App, folder *backup.Place, flags backupFlags) error {
-	var status *tidemarkv1.StatusResponse
-	err := a.Call(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		status, err = c.Cluster().Status(ctx)
-		return err
+	status, err := a.Ask(ctx, func(ctx context.Context, c *client.Client) (*tidemarkv1.StatusResponse, error) {
+		return c.Cluster().Status(ctx)
 	})
 	if err != nil {
 		return err
