@@ -221,7 +221,7 @@ func TestLongestLine(t *testing.T) {
 	requireRoundTrip(t, m)
 	var buffer bytes.Buffer
 	w := NewWriter(&buffer)
-	if err := errors.Join(w.Write(m), w.Close()); err != nil {
+	if err := errors.Join(write(w, m), w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if _, _, err := NewReader(&buffer).Next(); err != nil {
@@ -239,7 +239,7 @@ func TestFiles(t *testing.T) {
 		if _, err := os.Stat(path); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("%s is there before it is whole: %v", name, err)
 		}
-		if err := errors.Join(w.Write(message("1")), w.Write(message("2")), w.Close()); err != nil {
+		if err := errors.Join(write(w, message("1")), write(w, message("2")), w.Close()); err != nil {
 			t.Fatal(err)
 		}
 		r, err := Open(path)
@@ -269,7 +269,7 @@ func TestAbortLeavesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(w.Write(message("1")), w.Abort()); err != nil {
+	if err := errors.Join(write(w, message("1")), w.Abort()); err != nil {
 		t.Fatal(err)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 0 {
@@ -284,7 +284,7 @@ func TestCutFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(w.Write(message("1")), w.Close()); err != nil {
+	if err := errors.Join(write(w, message("1")), w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	whole, err := os.ReadFile(path)
@@ -320,3 +320,5 @@ func TestTimesKeepTheirInstant(t *testing.T) {
 		t.Errorf("got %v, want %v", draft.ClientTime.Go(), want)
 	}
 }
+
+func write(w *Writer, m *tidemark.Message) error { return w.WriteRecord(new(FromMessage(m))) }

@@ -5,10 +5,8 @@ import (
 	"compress/gzip"
 	"errors"
 	"io"
-	"os"
 	"strings"
 
-	"tidemark"
 	"tidemark/internal/files/wholefile"
 )
 
@@ -21,12 +19,8 @@ type Writer struct {
 	buffer []byte
 }
 
-// Create creates the file, or writes to standard output if the name is "-". It compresses a file
-// whose name ends in .gz. See wholefile.Create for existing files.
+// Create creates the file, and compresses it if its name ends in .gz. See wholefile.Create for existing files.
 func Create(name string) (*Writer, error) {
-	if name == Stdin {
-		return NewWriter(os.Stdout), nil
-	}
 	file, err := wholefile.Create(name, 0o644)
 	if err != nil {
 		return nil, err
@@ -44,11 +38,6 @@ func Create(name string) (*Writer, error) {
 // NewWriter returns a Writer of uncompressed lines to target.
 func NewWriter(target io.Writer) *Writer {
 	return &Writer{lines: bufio.NewWriterSize(target, 64<<10)}
-}
-
-// Write writes the message as a line.
-func (w *Writer) Write(m *tidemark.Message) error {
-	return w.WriteRecord(new(FromMessage(m)))
 }
 
 // WriteRecord writes the record as a line.

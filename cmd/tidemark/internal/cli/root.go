@@ -128,9 +128,7 @@ func (a *app) root() *cobra.Command {
 		Version:           a.Version,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
-		Args:              cobra.NoArgs,
 		PersistentPreRunE: a.configure,
-		RunE:              func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.SetVersionTemplate("tidemark {{.Version}}\n")
 	root.SetFlagErrorFunc(flagError)
@@ -185,7 +183,6 @@ func (a *app) addCobraCommands(root *cobra.Command) {
 	for _, command := range root.Commands() {
 		switch command.Name() {
 		case "completion":
-			command.Args, command.RunE = cobra.NoArgs, func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 			a.wrapArgs(command)
 		case "help":
 			command.Args = knownCommand

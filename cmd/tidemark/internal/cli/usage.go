@@ -147,6 +147,10 @@ func connectionText(text string) string {
 // wrapArgs turns a wrong number of arguments, or an unknown command, into a usage error. It covers
 // cmd and all its sub-commands.
 func (a *app) wrapArgs(cmd *cobra.Command) {
+	// A group prints its help. Cobra would do that for an unknown sub-command too, and succeed.
+	if !cmd.Runnable() {
+		cmd.Args, cmd.RunE = cobra.NoArgs, func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+	}
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
 			err := check(cmd, args)

@@ -15,7 +15,9 @@ func versionCommand(a *kit.App) *cobra.Command {
 		Short: "Print the version of this binary",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			info := versionOf(a.Version, pebblestore.FormatVersion)
+			info := versionDocument{
+				a.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH, pebblestore.FormatVersion,
+			}
 			return a.PrintOne(info, func(t *kit.Table) {
 				t.Row("tidemark", info.Version)
 				t.Row("go", info.Go)
@@ -31,8 +33,4 @@ type versionDocument struct {
 	OS          string `json:"os"`
 	Arch        string `json:"arch"`
 	StoreFormat uint32 `json:"store_format_version"`
-}
-
-func versionOf(version string, format uint32) versionDocument {
-	return versionDocument{version, runtime.Version(), runtime.GOOS, runtime.GOARCH, format}
 }

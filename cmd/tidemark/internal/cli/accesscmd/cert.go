@@ -24,8 +24,6 @@ can become a node or an admin.`,
 		Example: `  tidemark cert ca --cluster chat
   tidemark cert node n1 --host 10.0.0.1 --host n1.example.com
   tidemark cert client admin`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.PersistentFlags().StringVar(&dir, "dir", "certs", "`directory` of the authority, and of what it issues")
 	cmd.AddCommand(certCACommand(a, &dir), certNodeCommand(a, &dir), certClientCommand(a, &dir),

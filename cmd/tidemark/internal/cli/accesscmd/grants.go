@@ -3,7 +3,6 @@ package accesscmd
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -249,19 +248,15 @@ func grantsCommand(a *kit.App) *cobra.Command {
 // listAccess prints the records of a kind: all, or those of the owner in args.
 func listAccess(a *kit.App, cmd *cobra.Command, kind tidemarkv1.AccessKind, args []string, heads ...any) error {
 	return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		documents, rows := []json.RawMessage{}, [][]any{heads}
+		messages, rows := []proto.Message{}, [][]any{heads}
 		for record, err := range c.Access().Records(ctx, kind, strings.Join(args, "")) {
 			if err != nil {
 				return explainPlaintext(a, err)
 			}
 			message, row := accessRow(record)
-			document, err := kit.JSONOf(message)
-			if err != nil {
-				return err
-			}
-			documents, rows = append(documents, document), append(rows, row)
+			messages, rows = append(messages, message), append(rows, row)
 		}
-		return kit.PrintList(a, documents, documents, func(t *kit.Table) {
+		return kit.PrintMessages(a, messages, func(t *kit.Table) {
 			for _, row := range rows {
 				t.Row(row...)
 			}
@@ -308,9 +303,8 @@ func optionalTime(t *timestamppb.Timestamp) time.Time {
 
 func roleCommand(a *kit.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "role", Short: "Assign roles to principals", Args: cobra.NoArgs,
+		Use: "role", Short: "Assign roles to principals",
 		Long: `A principal has the grants of its roles. A role exists by being named: grant to role:NAME.`,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	type change func(*client.Access, context.Context, tidemark.Principal, tidemark.Role) (client.AccessChanged, error)
 	run := func(done string, do change) func(*cobra.Command, []string) error {

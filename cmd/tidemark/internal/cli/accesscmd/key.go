@@ -15,10 +15,9 @@ import (
 
 func keyCommand(a *kit.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "key", Short: "Manage API keys", Args: cobra.NoArgs,
+		Use: "key", Short: "Manage API keys",
 		Long: `An API key signs its holder in as a principal. The key is made on this machine and printed once. The
 cluster keeps only its SHA-256.`,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
 		keyCreateCommand(a), keyRotateCommand(a),

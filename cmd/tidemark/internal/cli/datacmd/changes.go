@@ -52,18 +52,10 @@ node. Each change is one line of JSON with -o json too.`,
 			options := []client.ChangesOption{
 				client.ChangesFrom(from), client.ChangesOf(f.prefix), client.ChangesAt(client.Linearizable()),
 			}
-			if f.now {
-				options = append(options, client.ChangesFromNow())
-			}
-			if f.participants {
-				options = append(options, client.ChangesWithParticipants())
-			}
-			if f.dialogs {
-				options = append(options, client.ChangesWithDialogs())
-			}
-			if f.inboxes {
-				options = append(options, client.ChangesWithInboxes())
-			}
+			addIf(&options, f.now, client.ChangesFromNow())
+			addIf(&options, f.participants, client.ChangesWithParticipants())
+			addIf(&options, f.dialogs, client.ChangesWithDialogs())
+			addIf(&options, f.inboxes, client.ChangesWithInboxes())
 			return followChanges(cmd.Context(), a, &f, from, options)
 		},
 	}

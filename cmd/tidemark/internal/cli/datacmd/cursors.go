@@ -111,10 +111,7 @@ of a conversation, use "tidemark participants --remove".`,
 		Example: "  tidemark leave conv/42 --reader alice#phone",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			timelines := make([]tidemark.TimelineID, len(args))
-			for i, timeline := range args {
-				timelines[i] = tidemark.TimelineID(timeline)
-			}
+			timelines := kit.Names[tidemark.TimelineID](args)
 			leaving := Leaving{Timelines: timelines, Has: func(r tidemark.ReaderID) bool { return string(r) == reader }}
 			if err := leaving.Confirm(cmd.Context(), a, yes); err != nil {
 				return err
@@ -172,10 +169,11 @@ func cursorsCommand(a *kit.App) *cobra.Command {
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if count {
-					return countCursors(ctx, a, c, tidemark.TimelineID(timeline), options)
+					n, err := c.CountCursors(ctx, tidemark.TimelineID(timeline), options...)
+					return printCount(a, n, err)
 				}
-				if len(args) > 0 {
-					cursors, err := c.CursorsIn(ctx, tidemark.ReaderID(reader), TimelineIDs(args), consistency.Chosen)
+				if timelines := kit.Names[tidemark.TimelineID](args); len(timelines) > 0 {
+					cursors, err := c.CursorsIn(ctx, tidemark.ReaderID(reader), timelines, consistency.Chosen)
 					return printPartial(a, cursors, err)
 				}
 				list := c.TimelineCursors(ctx, tidemark.TimelineID(timeline), options...)
@@ -212,18 +210,6 @@ func timelineOrReader(cmd *cobra.Command, args []string) error {
 		return nil
 	}
 	return cmd.Flags().Set("timeline", args[0])
-}
-
-func countCursors(
-	ctx context.Context, a *kit.App, c *client.Client, timeline tidemark.TimelineID, options []client.ListOption,
-) error {
-	n, err := c.CountCursors(ctx, timeline, options...)
-	if err != nil {
-		return err
-	}
-	return a.PrintOne(struct {
-		Count uint64 `json:"count,string"`
-	}{n}, func(t *kit.Table) { t.Row(n) })
 }
 
 // printPartial prints the cursors that a call has returned, and returns its error for the others.
@@ -278,13 +264,4 @@ func Collect[T any](sequence iter.Seq2[T, error]) ([]T, error) {
 		items = append(items, item)
 	}
 	return items, nil
-}
-
-// TimelineIDs converts arguments, without checking them.
-func TimelineIDs(names []string) []tidemark.TimelineID {
-	ids := make([]tidemark.TimelineID, len(names))
-	for i, name := range names {
-		ids[i] = tidemark.TimelineID(name)
-	}
-	return ids
 }

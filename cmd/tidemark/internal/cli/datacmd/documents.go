@@ -73,25 +73,20 @@ type cursorDocument struct {
 	FloorSeqID     uint64 `json:"floor_seq_id,omitempty,string"`
 	FromSeqID      uint64 `json:"from_seq_id,omitempty,string"`
 	// Unread is absent if it was not counted.
-	Unread       *uint64    `json:"unread,omitempty,string"`
-	LastServerAt *time.Time `json:"last_server_time,omitempty"`
+	Unread       *uint64   `json:"unread,omitempty,string"`
+	LastServerAt time.Time `json:"last_server_time,omitzero"`
 	// UpdatedAt is absent for a cursor that never moved.
-	UpdatedAt *time.Time `json:"updated_at,omitempty"`
+	UpdatedAt time.Time `json:"updated_at,omitzero"`
 }
 
 func cursorDocumentOf(c client.Cursor) cursorDocument {
 	d := cursorDocument{
 		Timeline: string(c.Timeline), Reader: string(c.Reader), DeliveredSeqID: uint64(c.Delivered),
 		ReadSeqID: uint64(c.Read), LastSeqID: uint64(c.Last), FloorSeqID: uint64(c.Floor), FromSeqID: uint64(c.From),
+		LastServerAt: c.LastTime, UpdatedAt: c.UpdatedTime,
 	}
 	if c.UnreadKnown {
 		d.Unread = &c.Unread
-	}
-	if !c.LastTime.IsZero() {
-		d.LastServerAt = &c.LastTime
-	}
-	if !c.UpdatedTime.IsZero() {
-		d.UpdatedAt = &c.UpdatedTime
 	}
 	return d
 }

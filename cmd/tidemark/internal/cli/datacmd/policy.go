@@ -28,8 +28,6 @@ func policyCommand(a *kit.App) *cobra.Command {
 A policy can also remove the cursors of inactive readers, compact superseded revision entries, and
 move old messages to the archive.
 If several prefixes match a timeline, only the policy with the longest one applies.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(policySetCommand(a), policyListCommand(a), policyRemoveCommand(a))
 	return cmd
@@ -139,9 +137,7 @@ func keep[T any](given bool, value *T, old T) {
 
 // CompletePolicy adds the readers of --acked-by, and refuses a policy that would do nothing.
 func CompletePolicy(p *tidemark.Policy, readers []string) error {
-	for _, reader := range readers {
-		p.AckedBy = append(p.AckedBy, tidemark.ReaderID(reader))
-	}
+	p.AckedBy = append(p.AckedBy, kit.Names[tidemark.ReaderID](readers)...)
 	if p.KeepHot > 0 && p.ArchiveAfter == 0 {
 		return exit.Usagef("--keep-hot needs --archive-after")
 	}
@@ -323,12 +319,7 @@ func printPolicies(a *kit.App, policies []tidemark.Policy) error {
 	archives := slices.ContainsFunc(policies, func(p tidemark.Policy) bool { return p.ArchiveAfter > 0 })
 	return kit.PrintList(a, documents, documents, func(t *kit.Table) {
 		// The table is wide already, so it has the two columns of the archive only where they say something.
-		row := func(cells ...any) {
-			if !archives {
-				cells = cells[:len(cells)-2]
-			}
-			t.Row(cells...)
-		}
+		row := t.RowsWith(2, archives)
 		row("PREFIX", "MAX AGE", "MAX MESSAGES", "MAX BYTES", "ACKED BY ALL", "ACKED BY", "KEEP AT LEAST",
 			"CURSOR MAX IDLE", "COMPACT REVISIONS AFTER", "ARCHIVE AFTER", "KEEP HOT")
 		for i, d := range documents {

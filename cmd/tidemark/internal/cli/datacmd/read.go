@@ -106,15 +106,9 @@ func (f *readFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 // filters returns the options that choose among the entries of the read.
 func (f *readFlags) filters(cmd *cobra.Command) []client.ReadOption {
 	options := f.tagged.options()
-	if f.messagesOnly {
-		options = append(options, client.MessagesOnly())
-	}
-	if cmd.Flags().Changed("sender") {
-		options = append(options, client.SentBy(f.sender))
-	}
-	if f.withoutRedacted {
-		options = append(options, client.WithoutRedacted())
-	}
+	addIf(&options, f.messagesOnly, client.MessagesOnly())
+	addIf(&options, cmd.Flags().Changed("sender"), client.SentBy(f.sender))
+	addIf(&options, f.withoutRedacted, client.WithoutRedacted())
 	return options
 }
 

@@ -56,11 +56,6 @@ func (f *rangeFlags) readsBackward(cmd *cobra.Command) bool {
 
 func (f *rangeFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 	options := []client.ReadOption{f.start(cmd)}
-	add := func(given bool, option client.ReadOption) {
-		if given {
-			options = append(options, option)
-		}
-	}
 	changed := cmd.Flags().Changed
 	if f.excludeTo && !changed("to-message-id") && !changed("to-time") && !changed("to-client-time") {
 		return nil, exit.Usagef("--exclude-to needs --to-message-id, --to-time or --to-client-time")
@@ -70,15 +65,15 @@ func (f *rangeFlags) options(cmd *cobra.Command) ([]client.ReadOption, error) {
 		return nil, err
 	}
 	fromClientTime, toClientTime, err := f.instants(cmd, "client-time", f.fromClientTime, f.toClientTime)
-	add(f.backward, client.Backward())
-	add(changed("to"), client.To(tidemark.SeqID(f.to)))
-	add(changed("to-message-id"), client.ToID(tidemark.MessageID(f.toID)))
-	add(f.fromTime != "", client.FromTime(fromTime))
-	add(changed("to-time"), client.ToTime(toTime))
-	add(changed("from-client-time"), client.FromClientTime(fromClientTime))
-	add(changed("to-client-time"), client.ToClientTime(toClientTime))
-	add(f.excludeFrom, client.ExcludeFrom())
-	add(f.excludeTo, client.ExcludeTo())
+	addIf(&options, f.backward, client.Backward())
+	addIf(&options, changed("to"), client.To(tidemark.SeqID(f.to)))
+	addIf(&options, changed("to-message-id"), client.ToID(tidemark.MessageID(f.toID)))
+	addIf(&options, f.fromTime != "", client.FromTime(fromTime))
+	addIf(&options, changed("to-time"), client.ToTime(toTime))
+	addIf(&options, changed("from-client-time"), client.FromClientTime(fromClientTime))
+	addIf(&options, changed("to-client-time"), client.ToClientTime(toClientTime))
+	addIf(&options, f.excludeFrom, client.ExcludeFrom())
+	addIf(&options, f.excludeTo, client.ExcludeTo())
 	return options, err
 }
 
@@ -124,4 +119,11 @@ func edgeOf(flag, text string, late bool) (time.Time, error) {
 		return last, err
 	}
 	return first, err
+}
+
+// addIf adds the option of a flag, if that is given.
+func addIf[T any](options *[]T, given bool, option T) {
+	if given {
+		*options = append(*options, option)
+	}
 }

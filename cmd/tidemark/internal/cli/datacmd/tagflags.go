@@ -60,20 +60,10 @@ func (f *tagReadFlags) register(cmd *cobra.Command) {
 }
 
 func (f *tagReadFlags) options() (options []client.ReadOption) {
-	if len(f.tags) > 0 {
-		options = append(options, client.Tagged(f.tags...))
-	}
-	if f.withoutReactions {
-		options = append(options, client.WithoutReactions())
-	}
-	if f.withoutReplies {
-		options = append(options, client.WithoutReplies())
-	}
-	if f.withoutExpired {
-		options = append(options, client.WithoutExpired())
-	}
-	if f.summaries {
-		options = append(options, client.WithSummaries())
-	}
+	addIf(&options, len(f.tags) > 0, client.Tagged(f.tags...))
+	addIf(&options, f.withoutReactions, client.WithoutReactions())
+	addIf(&options, f.withoutReplies, client.WithoutReplies())
+	addIf(&options, f.withoutExpired, client.WithoutExpired())
+	addIf(&options, f.summaries, client.WithSummaries())
 	return options
 }

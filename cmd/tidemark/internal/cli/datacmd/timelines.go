@@ -44,7 +44,8 @@ which may be an edit or a redaction. Activity is the time of the last message th
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				if count {
-					return countTimelines(ctx, a, c, prefix, consistency.Chosen)
+					n, err := c.CountTimelines(ctx, prefix, consistency.Chosen)
+					return printCount(a, n, err)
 				}
 				if len(args) > 0 {
 					return namedTimelines(ctx, a, c, args, consistency.Chosen)
@@ -122,10 +123,8 @@ func namedTimelines(
 	return errors.Join(failed...)
 }
 
-func countTimelines(
-	ctx context.Context, a *kit.App, c *client.Client, prefix string, consistency client.Consistency,
-) error {
-	n, err := c.CountTimelines(ctx, prefix, consistency)
+// printCount prints the result of --count, or returns its error.
+func printCount(a *kit.App, n uint64, err error) error {
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/cmd/tidemark/internal/transfer"
-	"tidemark/internal/exchange"
 	"tidemark/pebblestore"
 )
 
@@ -39,11 +38,9 @@ func exportStranded(ctx context.Context, a *kit.App, run *transfer.Export, dataD
 		return err
 	}
 	defer c.Close()
-	w := exchange.NewWriter(a.Out)
-	if name != exchange.Stdin {
-		if w, err = createExport(a, name); err != nil {
-			return err
-		}
+	w, err := createExport(a, name)
+	if err != nil {
+		return err
 	}
 	var summary transfer.Exported
 	err = server.ReadStopped(dataDir, logger, func(old *pebblestore.Store) error {

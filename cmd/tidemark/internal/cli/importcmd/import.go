@@ -117,37 +117,8 @@ func importCommand(a *kit.App) *cobra.Command {
 	return cmd
 }
 
-// importFunc imports lines. It calls imported with the number of messages after each call to the
-// cluster, and rejected for each line that it skips.
-type importFunc func(ctx context.Context, c *client.Client, lines *exchange.Reader,
-	imported func(messages int), rejected func(*exchange.LineError)) (transfer.Summary, error)
-
-// appendAll appends the messages, with new SeqIds.
-func appendAll(run *transfer.Import) importFunc {
-	return func(ctx context.Context, c *client.Client, lines *exchange.Reader,
-		imported func(int), rejected func(*exchange.LineError)) (transfer.Summary, error) {
-		run.Acknowledged = func(*client.AppendResult) error {
-			imported(1)
-			return nil
-		}
-		run.Rejected = rejected
-		return run.Run(ctx, c, lines)
-	}
-}
-
-// importHistory imports the messages with their SeqIds.
-func importHistory(run *transfer.Import) importFunc {
-	return func(ctx context.Context, c *client.Client, lines *exchange.Reader,
-		imported func(int), rejected func(*exchange.LineError)) (transfer.Summary, error) {
-		history := transfer.History{
-			SkipInvalid: run.SkipInvalid, Overrule: run.Overrule, Imported: imported, Rejected: rejected,
-		}
-		return history.Run(ctx, c, lines)
-	}
-}
-
-// runImport imports the files with run, one after the other.
-func runImport(ctx context.Context, a *kit.App, names []string, f *importFlags, run importFunc) error {
+// runImport imports the files as they are read, one after the other.
+func runImport(ctx context.Context, a *kit.App, names []string, f *importFlags) error {
 	if _, err := sizeOf(names); err != nil {
 		return err
 	}
@@ -158,7 +129,7 @@ func runImport(ctx context.Context, a *kit.App, names []string, f *importFlags, 
 	defer c.Close()
 	var total transfer.Summary
 	for _, name := range names {
-		summary, err := importFile(ctx, a, c, name, f, run)
+		summary, err := importFile(ctx, a, c, name, f)
 		if total.Add(summary); err != nil {
 			return interrupted(ctx, err, total.Messages)
 		}
@@ -210,7 +181,7 @@ func openLines(a *kit.App, name string, f *importFlags) (lines *exchange.Reader,
 }
 
 func importFile(
-	ctx context.Context, a *kit.App, c *client.Client, name string, f *importFlags, run importFunc,
+	ctx context.Context, a *kit.App, c *client.Client, name string, f *importFlags,
 ) (summary transfer.Summary, err error) {
 	lines, err := openLines(a, name, f)
 	if err != nil {
@@ -218,7 +189,7 @@ func importFile(
 	}
 	defer lines.Close()
 	bar := a.Progress("import", lines.Size(), lines.BytesRead)
-	err = a.Watch(ctx, func(ctx context.Context, progress func()) error {
+	err = a.Watch(ctx, func(ctx context.Context, progress func()) (err error) {
 		imported := func(n int) {
 			bar.Add(int64(n))
 			progress()
@@ -228,8 +199,19 @@ func importFile(
 			bar.Say(fmt.Sprintf("%s: skipped %v", name, err))
 			progress()
 		}
-		var err error
-		summary, err = run(ctx, c, lines, imported, rejected)
+		if f.history {
+			history := transfer.History{
+				SkipInvalid: f.run.SkipInvalid, Overrule: f.run.Overrule, Imported: imported, Rejected: rejected,
+			}
+			summary, err = history.Run(ctx, c, lines)
+			return err
+		}
+		f.run.Acknowledged = func(*client.AppendResult) error {
+			imported(1)
+			return nil
+		}
+		f.run.Rejected = rejected
+		summary, err = f.run.Run(ctx, c, lines)
 		return err
 	})
 	bar.Close()
@@ -352,6 +334,9 @@ var otherFormats = []string{
 }
 
 func createExport(a *kit.App, name string) (*exchange.Writer, error) {
+	if name == exchange.Stdin {
+		return exchange.NewWriter(a.Out), nil
+	}
 	w, err := exchange.Create(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot write the file %q: its directory does not exist; "+
@@ -379,11 +364,9 @@ func runExport(ctx context.Context, a *kit.App, run *transfer.Export, name strin
 		return err
 	}
 	defer c.Close()
-	w := exchange.NewWriter(a.Out)
-	if name != exchange.Stdin {
-		if w, err = createExport(a, name); err != nil {
-			return err
-		}
+	w, err := createExport(a, name)
+	if err != nil {
+		return err
 	}
 	var bar *kit.ProgressBar
 	var summary transfer.Exported

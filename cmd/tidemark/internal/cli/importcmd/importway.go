@@ -138,12 +138,10 @@ func importAlike(ctx context.Context, a *kit.App, names []string, f *importFlags
 			"--keep-times=false appends the messages", names[0])
 	case f.history && f.dryRun:
 		return checkHistory(ctx, a, names, f)
-	case f.history:
-		return runImport(ctx, a, names, f, importHistory(&f.run))
-	case f.staged():
+	case !f.history && f.staged():
 		return runMove(ctx, a, names, f)
 	}
-	return runImport(ctx, a, names, f, appendAll(&f.run))
+	return runImport(ctx, a, names, f)
 }
 
 // repeatRemovals reports to standard error, because standard output has one summary.

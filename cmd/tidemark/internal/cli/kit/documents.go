@@ -23,6 +23,17 @@ func PrintMessage(a *App, message proto.Message, asTable func(*Table)) error {
 	return a.PrintOne(document, asTable)
 }
 
+// PrintMessages is PrintMessage for a list.
+func PrintMessages[M proto.Message](a *App, messages []M, asTable func(*Table)) (err error) {
+	documents := make([]json.RawMessage, len(messages))
+	for i, message := range messages {
+		if documents[i], err = JSONOf(message); err != nil {
+			return err
+		}
+	}
+	return PrintList(a, documents, documents, asTable)
+}
+
 // JSONOf renders a message of the API. Protojson adds spaces at random, to keep anyone from relying
 // on them. Printing the result again removes them.
 func JSONOf(message proto.Message) (json.RawMessage, error) {

@@ -44,6 +44,14 @@ func TakesPrincipal(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
+// Names converts arguments to ids of timelines, readers or users, without checking them.
+func Names[T ~string](texts []string) (names []T) {
+	for _, text := range texts {
+		names = append(names, T(text))
+	}
+	return names
+}
+
 // PlainBool turns the usual words for yes and no into "true" and "false". It returns any other text unchanged.
 func PlainBool(text string) string {
 	switch strings.ToLower(text) {

@@ -30,7 +30,9 @@ caller needs the verb append-as on settings/USER for that. It is safe to repeat 
 		RunE: func(cmd *cobra.Command, args []string) error {
 			user := tidemark.Principal(args[0])
 			if len(block)+len(unblock) > 0 {
-				change := tidemark.BlockChange{Block: asPrincipals(block), Unblock: asPrincipals(unblock)}
+				change := tidemark.BlockChange{
+					Block: kit.Names[tidemark.Principal](block), Unblock: kit.Names[tidemark.Principal](unblock),
+				}
 				return updateBlocks(cmd.Context(), a, user, change)
 			}
 			return listBlocks(cmd.Context(), a, user, consistency.Chosen)
@@ -40,13 +42,6 @@ caller needs the verb append-as on settings/USER for that. It is safe to repeat 
 	cmd.Flags().StringArrayVar(&block, "block", nil, "block this `user`; may be repeated")
 	cmd.Flags().StringArrayVar(&unblock, "unblock", nil, "unblock this `user`; may be repeated")
 	return kit.TakesPrincipal(cmd)
-}
-
-func asPrincipals(names []string) (users []tidemark.Principal) {
-	for _, name := range names {
-		users = append(users, tidemark.Principal(name))
-	}
-	return users
 }
 
 // updateBlocks prints no list, because the caller may not be the user.

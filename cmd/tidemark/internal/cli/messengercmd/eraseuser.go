@@ -2,15 +2,14 @@ package messengercmd
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/cmd/tidemark/internal/cli/datacmd"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/rpc/tidemarkv1"
 )
 
 func eraseUserCommand(a *kit.App) *cobra.Command {
@@ -57,20 +56,11 @@ still has attributes or other settings that the user has not sent, delete it you
 }
 
 func listErasures(ctx context.Context, a *kit.App, c *client.Client) error {
-	var running []*tidemarkv1.RunningUserErasure
-	documents := []json.RawMessage{}
-	for erasure, err := range c.Cluster().UserErasures(ctx) {
-		if err != nil {
-			return err
-		}
-		document, err := kit.JSONOf(erasure)
-		if err != nil {
-			return err
-		}
-		running = append(running, erasure)
-		documents = append(documents, document)
+	running, err := datacmd.Collect(c.Cluster().UserErasures(ctx))
+	if err != nil {
+		return err
 	}
-	return kit.PrintList(a, documents, documents, func(t *kit.Table) {
+	return kit.PrintMessages(a, running, func(t *kit.Table) {
 		t.Row("USER", "REQUESTED BY", "STARTED", "MESSAGES", "WAITS FOR")
 		for _, r := range running {
 			e := r.GetErasure()

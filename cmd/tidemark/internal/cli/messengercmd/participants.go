@@ -174,9 +174,7 @@ func (f *participantFlags) change(given func(string) bool) (change tidemark.Part
 		join.User = tidemark.Principal(user)
 		change.Add = append(change.Add, join)
 	}
-	for _, user := range f.remove {
-		change.Remove = append(change.Remove, tidemark.Principal(user))
-	}
+	change.Remove = kit.Names[tidemark.Principal](f.remove)
 	setting := func(name string, value bool) *bool {
 		if given(name) {
 			return &value

@@ -35,7 +35,8 @@ conversation, use "tidemark participants --remove".`,
 				return listRecipients(cmd.Context(), a, timeline, consistency.Chosen)
 			}
 			change := tidemark.RecipientChange{
-				Replace: replace, Add: datacmd.TimelineIDs(add), Remove: datacmd.TimelineIDs(remove),
+				Replace: replace,
+				Add:     kit.Names[tidemark.TimelineID](add), Remove: kit.Names[tidemark.TimelineID](remove),
 			}
 			if cmd.Flags().Changed("expected-version") {
 				if expected < 0 {

@@ -31,7 +31,8 @@ mentions are printed if there are any.`,
 			queries := make([]tidemark.UnreadQuery, len(args))
 			for i, user := range args {
 				queries[i] = tidemark.UnreadQuery{
-					User: tidemark.Principal(user), Timelines: datacmd.TimelineIDs(timelines), WithStored: true,
+					User: tidemark.Principal(user), Timelines: kit.Names[tidemark.TimelineID](timelines),
+					WithStored: true,
 				}
 			}
 			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {

@@ -21,8 +21,6 @@ func archiveCommand(a *kit.App) *cobra.Command {
 		Long: `A policy with --archive-after moves old messages to the object store that "tidemark serve --archive"
 names. They go in runs of consecutive entries, one object each. The object of a run that is thawed,
 trimmed or deleted becomes garbage. The leader deletes it after a grace, because backups need it.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(archiveStatusCommand(a), archiveVerifyCommand(a), archiveThawCommand(a), archiveCollectCommand(a),
 		archiveClaimCommand(a), archiveAdoptCommand(a), archiveGiveUpCommand(a))

@@ -3,7 +3,6 @@ package operatecmd
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -103,14 +102,7 @@ func sameCluster(replies []*tidemarkv1.StatusResponse) error {
 }
 
 func printStatus(a *kit.App, replies []*tidemarkv1.StatusResponse) error {
-	documents := make([]json.RawMessage, len(replies))
-	for i, reply := range replies {
-		var err error
-		if documents[i], err = kit.JSONOf(reply); err != nil {
-			return err
-		}
-	}
-	return kit.PrintList(a, documents, documents, func(t *kit.Table) {
+	return kit.PrintMessages(a, replies, func(t *kit.Table) {
 		if len(replies) > 0 {
 			statusRows(t, replies)
 		}
@@ -249,8 +241,7 @@ func durationText(d time.Duration) string {
 }
 
 func clockCommand(a *kit.App) *cobra.Command {
-	cmd := &cobra.Command{Use: "clock", Short: "Reset the cluster clock", Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd := &cobra.Command{Use: "clock", Short: "Reset the cluster clock"}
 	var yes bool
 	reset := &cobra.Command{
 		Use: "reset", Short: "Set the cluster clock to the members' clocks at once", Args: cobra.NoArgs,
@@ -300,8 +291,7 @@ func callMembers(
 }
 
 func memberCommand(a *kit.App) *cobra.Command {
-	cmd := &cobra.Command{Use: "member", Short: "List and change members", Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd := &cobra.Command{Use: "member", Short: "List and change members"}
 	cmd.AddCommand(
 		&cobra.Command{
 			Use: "list", Short: "List the members", Args: cobra.NoArgs,
@@ -358,22 +348,15 @@ nodes. It keeps its vote, and follows the log. "tidemark member resume" or a res
 }
 
 func printMembers(a *kit.App, members []*tidemarkv1.Member) error {
-	whole, err := kit.JSONOf(&tidemarkv1.AddMemberResponse{Members: members})
-	if err != nil {
-		return err
+	rows := func(t *kit.Table) { memberRows(t, members) }
+	if a.Global.Output == kit.OutputJSON {
+		return kit.PrintMessage(a, &tidemarkv1.AddMemberResponse{Members: members}, rows)
 	}
-	documents := make([]json.RawMessage, len(members))
-	for i, member := range members {
-		if documents[i], err = kit.JSONOf(member); err != nil {
-			return err
-		}
-	}
-	return kit.PrintList(a, whole, documents, func(t *kit.Table) { memberRows(t, members) })
+	return kit.PrintMessages(a, members, rows)
 }
 
 func leaderCommand(a *kit.App) *cobra.Command {
-	cmd := &cobra.Command{Use: "leader", Short: "Transfer leadership", Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd := &cobra.Command{Use: "leader", Short: "Transfer leadership"}
 	cmd.AddCommand(&cobra.Command{
 		Use: "transfer [NODE-ID]", Short: "Transfer leadership to another member", Args: cobra.MaximumNArgs(1),
 		Long:    "Transfer leadership to the named member or, without a name, to the one that is best caught up.",

@@ -11,8 +11,7 @@ import (
 )
 
 func sessionCommand(a *kit.App) *cobra.Command {
-	cmd := &cobra.Command{Use: "session", Short: "Close the session of a device", Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd := &cobra.Command{Use: "session", Short: "Close the session of a device"}
 	cmd.AddCommand(&cobra.Command{
 		Use: "close USER DEVICE", Short: "Have a gateway close the session of a device", Args: cobra.ExactArgs(2),
 		Long: `Have a gateway close the session of a device. The device loses nothing, and may connect again after

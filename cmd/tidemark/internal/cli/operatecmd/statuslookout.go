@@ -13,17 +13,12 @@ import (
 	"tidemark/rpc/tidemarkv1"
 )
 
-// lookoutRows prints the schedules of backups, and returns the lines on all that needs an operator. Each node knows
-// the same, so another one stands in for a leader whose version does not report it.
+// lookoutRows prints the schedules of backups, and returns the lines on all that needs an operator.
 func lookoutRows(t *kit.Table, best *tidemarkv1.StatusResponse, replies []*tidemarkv1.StatusResponse) []string {
 	held := best.GetUpgradeHeldReason()
 	notes := standbyNotes(best.GetMembers())
 	for _, r := range replies {
 		held = cmp.Or(held, r.GetUpgradeHeldReason())
-		if r.GetVersion() != best.GetVersion() &&
-			len(best.GetBackupSchedules())+len(best.GetDeadlines())+len(best.GetSettingDifferences()) == 0 {
-			best = r
-		}
 	}
 	if held != "" {
 		notes = append(notes, "The upgrade is not complete: "+held)

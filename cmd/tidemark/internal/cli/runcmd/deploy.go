@@ -20,11 +20,10 @@ type CommandTree func() deployment.Commands
 
 func deployCommand(a *kit.App, tree CommandTree) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "deploy", Short: "Set up machines and a cluster from one file", Args: cobra.NoArgs,
+		Use: "deploy", Short: "Set up machines and a cluster from one file",
 		Long: `One YAML file names the machines, what runs on each, and the cluster's grants, keys and policies.
 docs/operate/production.md has an example. Both commands can be repeated, also after a failure.`,
 		Example: "  tidemark deploy write chat.yaml\n  tidemark deploy apply chat.yaml",
-		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.PersistentFlags().String("dir", "",
 		"`directory` of the secrets and the machines' files; by default \"deployment\" beside FILE")

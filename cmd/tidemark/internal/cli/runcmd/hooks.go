@@ -18,8 +18,7 @@ import (
 )
 
 func hooksCommand(a *kit.App) *cobra.Command {
-	cmd := &cobra.Command{Use: "hooks", Short: "Post the events of a cluster to your backend", Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+	cmd := &cobra.Command{Use: "hooks", Short: "Post the events of a cluster to your backend"}
 	cmd.AddCommand(hooksServeCommand(a), hooksStatusCommand(a), hooksResendCommand(a), hooksSkipCommand(a))
 	return cmd
 }
