@@ -27,7 +27,7 @@ func archiveNumber(kind prometheus.ValueType, name, help string, value func(*arc
 
 var archiveMetrics = []archiveMetric{
 	archiveNumber(gauge, "configured", "1 if the node was started with --archive.",
-		func(s *archive.Status) float64 { return float64(min(len(s.Location), 1)) }),
+		func(s *archive.Status) float64 { return oneIf(s.Location != "") }),
 	archiveNumber(gauge, "runs", "Runs of entries that the cluster has archived. Each has one object.",
 		func(s *archive.Status) float64 { return float64(s.State.Runs) }),
 	archiveNumber(gauge, "entries", "Entries in the runs of the cluster.",
@@ -41,7 +41,7 @@ var archiveMetrics = []archiveMetric{
 	archiveNumber(gauge, "failing_seconds", "Time since the archive began to fail for this node; 0 if it works.",
 		func(s *archive.Status) float64 { return failingFor(s).Seconds() }),
 	archiveNumber(gauge, "unclaimed", "1 while a restored or recovered cluster only reads the archive.",
-		func(s *archive.Status) float64 { return map[bool]float64{true: 1}[s.Unclaimed && s.Location != ""] }),
+		func(s *archive.Status) float64 { return oneIf(s.Unclaimed && s.Location != "") }),
 	archiveNumber(gauge, "comparison_age_seconds",
 		"Time since all runs were last compared with a listing of the object store; 0 without an archive.",
 		func(s *archive.Status) float64 { return comparisonAge(s).Seconds() }),

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"net"
 	"strconv"
 	"strings"
@@ -173,12 +174,8 @@ func (c *Config) check() error {
 	case c.ShutdownTimeout <= 0:
 		return exit.Usagef("--shutdown-timeout must be positive; it is %v", c.ShutdownTimeout)
 	}
-	if c.Advertise == "" {
-		c.Advertise = c.Listen
-	}
-	if c.RaftAdvertise == "" {
-		c.RaftAdvertise = c.RaftListen
-	}
+	c.Advertise = cmp.Or(c.Advertise, c.Listen)
+	c.RaftAdvertise = cmp.Or(c.RaftAdvertise, c.RaftListen)
 	for _, address := range []struct {
 		flag, value string
 		advertised  bool

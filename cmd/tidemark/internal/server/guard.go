@@ -243,21 +243,14 @@ func (guardCollector) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (c guardCollector) Collect(out chan<- prometheus.Metric) {
-	flag := func(desc *prometheus.Desc, set bool) {
-		value := 0.0
-		if set {
-			value = 1
-		}
-		out <- prometheus.MustNewConstMetric(desc, gauge, value)
-	}
-	flag(insecureDesc, c.insecurity() != "")
+	out <- prometheus.MustNewConstMetric(insecureDesc, gauge, oneIf(c.insecurity() != ""))
 	g := &c.guard
 	if g.certificates == nil {
 		return
 	}
 	out <- prometheus.MustNewConstMetric(startup.ExpiryDesc, gauge, float64(g.certificates.Expires().Unix()))
-	flag(startup.FilesBrokenDesc, g.certificates.Broken() != nil)
-	flag(keysBrokenDesc, g.tokens != nil && g.tokens.Broken() != nil)
+	out <- prometheus.MustNewConstMetric(startup.FilesBrokenDesc, gauge, oneIf(g.certificates.Broken() != nil))
+	out <- prometheus.MustNewConstMetric(keysBrokenDesc, gauge, oneIf(g.tokens != nil && g.tokens.Broken() != nil))
 	out <- prometheus.MustNewConstMetric(signatureChecksDesc, counter, float64(g.auth.SignatureChecks()))
 	tallies := g.auth.Refusals.Tallies()
 	for _, reason := range authn.Reasons {

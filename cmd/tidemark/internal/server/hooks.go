@@ -105,16 +105,5 @@ func RunHooks(ctx context.Context, cfg HooksConfig) (err error) {
 	defer disconnect()
 	defer ports.WatchDeadlines("hooks", cfg.Endpoints)()
 	cfg.Logger.Info("serving", "hook", cfg.Name, "admin", cfg.AdminListen, "events", cfg.Events, "prefix", cfg.Prefix)
-	running, stop := context.WithCancel(ctx)
-	defer stop()
-	ended := make(chan error, 1)
-	go func() { ended <- ports.Explain(s.Run(running)) }()
-	select {
-	case err = <-ended:
-	case err = <-ports.Failed:
-		stop()
-		<-ended
-	}
-	ports.Stopping()
-	return err
+	return ports.Run(ctx, s.Run)
 }

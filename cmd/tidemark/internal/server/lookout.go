@@ -45,12 +45,7 @@ func (s *server) openLookout(p *node.Parts) *lookout.Lookout {
 // standbyGauge lets alerts tell the loss of a standby from that of a voter.
 func standbyGauge(n *raftnode.Node) prometheus.Collector {
 	opts := prometheus.GaugeOpts{Name: "tidemark_standby", Help: "1 if the node is a standby."}
-	return prometheus.NewGaugeFunc(opts, func() float64 {
-		if n.IsStandby() {
-			return 1
-		}
-		return 0
-	})
+	return prometheus.NewGaugeFunc(opts, func() float64 { return oneIf(n.IsStandby()) })
 }
 
 // answerLookouts makes the node answer those of the other members, once its own is open.

@@ -25,6 +25,14 @@ const (
 	counter = prometheus.CounterValue
 )
 
+// oneIf returns the value of a gauge that says yes or no.
+func oneIf(yes bool) float64 {
+	if yes {
+		return 1
+	}
+	return 0
+}
+
 // Counters "since a snapshot was installed" start again with the next one.
 var storeMetrics = []storeMetric{
 	storeNumber(gauge, "disk_bytes", "Bytes that the database occupies on the disk, including its log.",

@@ -72,17 +72,7 @@ func RunSearch(ctx context.Context, cfg SearchConfig) (err error) {
 	defer ports.WatchDeadlines("search", cfg.Endpoints)()
 	cfg.Logger.Info("serving", "queries", cfg.Listen, "admin", cfg.AdminListen, "index", cfg.Dir, "prefix", cfg.Prefix,
 		"window", cfg.Window)
-	running, stop := context.WithCancel(ctx)
-	defer stop()
-	ended := make(chan error, 1)
-	go func() { ended <- ports.Explain(s.Run(running)) }()
-	select {
-	case err = <-ended:
-	case err = <-ports.Failed:
-		stop()
-		<-ended
-	}
-	ports.Stopping()
+	err = ports.Run(ctx, s.Run)
 	ports.FinishCalls()
 	return err
 }

@@ -42,12 +42,8 @@ func (u *upkeep) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(erasureDeadline, gauge, u.cfg.eraseWithin().Seconds())
 	out <- prometheus.MustNewConstMetric(memoryLimit, gauge, float64(u.cfg.StoreBuffer), "--store-buffer")
 	for _, c := range caches {
-		short := 0.0
-		if u.shortages.has(c.flag) {
-			short = 1
-		}
 		out <- prometheus.MustNewConstMetric(memoryLimit, gauge, float64(c.limit(u.cfg)), c.flag)
-		out <- prometheus.MustNewConstMetric(memoryShort, gauge, short, c.flag)
+		out <- prometheus.MustNewConstMetric(memoryShort, gauge, oneIf(u.shortages.has(c.flag)), c.flag)
 	}
 }
 

@@ -17,10 +17,14 @@ import (
 
 // OpenAdmin is Open for a server without callers, such as a hook server. It has the port for operators only, which
 // flag sets. Call ServeAdmin in place of Serve.
-func OpenAdmin(flag, address string, own signin.Credentials, logger *slog.Logger) (_ *Server, err error) {
-	s := &Server{Metrics: prometheus.NewRegistry(), Failed: make(chan error, 1), logger: logger}
-	s.credentials = &credentials{
-		own: own, logger: logger, changes: map[string]int{}, expiry: map[string]*pki.ExpiryLog{},
+func OpenAdmin(flag, address string, own signin.Credentials, logger *slog.Logger) (*Server, error) {
+	return openAdmin(flag, address, &credentials{own: own, logger: logger})
+}
+
+func openAdmin(flag, address string, files *credentials) (_ *Server, err error) {
+	files.changes, files.expiry = map[string]int{}, map[string]*pki.ExpiryLog{}
+	s := &Server{
+		Metrics: prometheus.NewRegistry(), Failed: make(chan error, 2), logger: files.logger, credentials: files,
 	}
 	s.Metrics.MustRegister(
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), s.credentials)
@@ -28,7 +32,7 @@ func OpenAdmin(flag, address string, own signin.Credentials, logger *slog.Logger
 		return nil, fmt.Errorf("%s %s: %w", flag, address, err)
 	}
 	s.Callers = s.operators // for Close
-	s.Supervisor = Supervise(logger, s.credentials.reload)
+	s.Supervisor = Supervise(s.logger, s.credentials.reload)
 	var ctx context.Context
 	ctx, s.stopWatching = context.WithCancel(context.Background())
 	s.watching.Go(func() { s.credentials.watch(ctx) })

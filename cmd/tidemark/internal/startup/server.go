@@ -16,13 +16,10 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"tidemark/internal/auth/authn"
-	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/internal/overload"
 )
 
 // Server is a server in front of the cluster. Its ports listen, but accept nothing before Serve.
@@ -47,26 +44,21 @@ type Server struct {
 
 // Open listens on the ports. Until Close it follows the files of their certificate and of own, with which the server
 // signs in to the cluster.
-func Open(r Role, p Ports, own signin.Credentials, logger *slog.Logger) (_ *Server, err error) {
-	s := &Server{Metrics: prometheus.NewRegistry(), Failed: make(chan error, 2), role: r, ports: p, logger: logger}
-	s.credentials = &credentials{
-		own: own, publicFile: p.Cert, logger: logger, changes: map[string]int{}, expiry: map[string]*pki.ExpiryLog{},
-	}
-	if s.credentials.public, err = p.OpenCertificate(r); err != nil {
+func Open(r Role, p Ports, own signin.Credentials, logger *slog.Logger) (*Server, error) {
+	certificate, err := p.OpenCertificate(r)
+	if err != nil {
 		return nil, err
 	}
-	s.Metrics.MustRegister(
-		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), s.credentials)
-	if s.Callers, err = net.Listen("tcp", p.Listen); err != nil {
+	callers, err := net.Listen("tcp", p.Listen)
+	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", r.flag("listen"), p.Listen, err)
 	}
-	if s.operators, err = net.Listen("tcp", p.AdminListen); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s %s: %w", r.AdminFlag, p.AdminListen, err), s.Callers.Close())
+	files := &credentials{own: own, public: certificate, publicFile: p.Cert, logger: logger}
+	s, err := openAdmin(r.AdminFlag, p.AdminListen, files)
+	if err != nil {
+		return nil, errors.Join(err, callers.Close())
 	}
-	s.Supervisor = Supervise(logger, s.credentials.reload)
-	var ctx context.Context
-	ctx, s.stopWatching = context.WithCancel(context.Background())
-	s.watching.Go(func() { s.credentials.watch(ctx) })
+	s.Callers, s.role, s.ports = callers, r, p
 	return s, nil
 }
 
@@ -82,7 +74,6 @@ func (s *Server) Close() {
 // Serve serves both ports until disconnect is called, and tells systemd that the server is ready.
 func (s *Server) Serve(callers, operators http.Handler) (disconnect func()) {
 	s.public = NewHTTPServer(callers, s.logger)
-	s.admin = NewHTTPServer(operators, s.logger)
 	if s.role.HTTP2 {
 		s.public.Protocols = &http.Protocols{}
 		s.public.Protocols.SetHTTP1(true)
@@ -92,13 +83,28 @@ func (s *Server) Serve(callers, operators http.Handler) (disconnect func()) {
 	if certificate := s.credentials.public; certificate != nil {
 		s.Callers = s.ports.secured(s.Callers, s.role, certificate)
 	}
-	s.operators = LimitConnections(s.operators, ReservedFiles/4, overload.Shares{}, s.logger)
 	go func() { s.Failed <- s.public.Serve(s.Callers) }()
-	go func() { s.Failed <- s.admin.Serve(s.operators) }()
-	s.Started()
+	disconnectAdmin := s.ServeAdmin(operators)
 	return func() {
-		_ = s.admin.Close() // the errors are those of listeners that are closed already
-		_ = s.public.Close()
+		disconnectAdmin()
+		_ = s.public.Close() // the error is that of a listener that is closed already
+	}
+}
+
+// Run runs the work of a server until it returns or a port fails. It then tells systemd that the server stops.
+func (s *Server) Run(ctx context.Context, work func(context.Context) error) error {
+	defer s.Stopping()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	ended := make(chan error, 1)
+	go func() { ended <- s.Explain(work(ctx)) }()
+	select {
+	case err := <-ended:
+		return err
+	case err := <-s.Failed:
+		stop()
+		<-ended
+		return err
 	}
 }
 
