@@ -1,12 +1,12 @@
 package recoverycmd
 
 import (
+	"context"
 	"encoding/hex"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/raftnode"
 )
@@ -20,7 +20,6 @@ type entryDocument struct {
 }
 
 func logCommand(a *kit.App) *cobra.Command {
-	var dataDir string
 	cmd := &cobra.Command{
 		Use:   "log",
 		Short: "Print the Raft log of a stopped node",
@@ -32,16 +31,8 @@ Entries with the same index and term are the same on all nodes, and so are all e
 The hash is the SHA-256 of the type (one byte), the size of the data (eight bytes, big-endian), the
 data and the extensions.`,
 		Example: `  tidemark log --data-dir /var/lib/tidemark/data --output jsonl`,
-		Args:    cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			if dataDir == "" {
-				return exit.Usagef("--data-dir must be given")
-			}
-			return printLog(a, dataDir)
-		},
 	}
-	cmd.Flags().StringVar(&dataDir, "data-dir", "", "`directory` of the stopped node")
-	return cmd
+	return onStoppedNode(cmd, func(_ context.Context, dataDir string) error { return printLog(a, dataDir) })
 }
 
 // printLog prints JSON lines while it reads the log. The other formats need all entries first.

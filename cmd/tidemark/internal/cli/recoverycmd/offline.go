@@ -9,7 +9,6 @@ import (
 
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/cmd/tidemark/internal/exit"
 	"tidemark/cmd/tidemark/internal/server"
 	"tidemark/pebblestore"
 )
@@ -25,7 +24,6 @@ type findingDocument struct {
 }
 
 func checkCommand(a *kit.App) *cobra.Command {
-	var dataDir string
 	cmd := &cobra.Command{
 		Use:   "check",
 		Short: "Check the data of a stopped node",
@@ -35,16 +33,8 @@ command fails if it finds damage, and names the damaged file. It also fails afte
 "tidemark recover". It changes nothing, and works on a read-only mount: its scratch files go to
 $TMPDIR. It does not read the archive: "tidemark archive verify" does.`,
 		Example: `  tidemark check --data-dir /var/lib/tidemark/data`,
-		Args:    cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			if dataDir == "" {
-				return exit.Usagef("--data-dir must be given")
-			}
-			return checkStore(a, dataDir)
-		},
 	}
-	cmd.Flags().StringVar(&dataDir, "data-dir", "", "`directory` of the stopped node")
-	return cmd
+	return onStoppedNode(cmd, func(_ context.Context, dataDir string) error { return checkStore(a, dataDir) })
 }
 
 func checkStore(a *kit.App, dataDir string) error {
@@ -92,7 +82,7 @@ func checkStore(a *kit.App, dataDir string) error {
 }
 
 func rebuildCommand(a *kit.App) *cobra.Command {
-	var dataDir, nodeID string
+	var nodeID string
 	cmd := &cobra.Command{
 		Use:   "rebuild",
 		Short: "Prepare to rebuild a damaged node from the others",
@@ -102,19 +92,13 @@ the other members. A standby also needs --standby.
 
 The command deletes nothing. Delete the renamed directory when the node has caught up again.`,
 		Example: `  tidemark rebuild --data-dir /var/lib/tidemark/data --endpoints 10.0.0.2:7400,10.0.0.3:7400`,
-		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if dataDir == "" {
-				return exit.Usagef("--data-dir must be given")
-			}
-			return a.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-				return rebuildNode(ctx, a, c, dataDir, nodeID)
-			})
-		},
 	}
-	cmd.Flags().StringVar(&dataDir, "data-dir", "", "`directory` of the stopped node")
 	cmd.Flags().StringVar(&nodeID, "node-id", "", "`name` of the node; needed only if its directory no longer says it")
-	return cmd
+	return onStoppedNode(cmd, func(ctx context.Context, dataDir string) error {
+		return a.Call(ctx, func(ctx context.Context, c *client.Client) error {
+			return rebuildNode(ctx, a, c, dataDir, nodeID)
+		})
+	})
 }
 
 func rebuildNode(ctx context.Context, a *kit.App, c *client.Client, dataDir, nodeID string) error {
