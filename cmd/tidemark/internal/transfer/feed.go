@@ -173,9 +173,6 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if feeding.Err() != nil {
 		return feeding.Err()
 	}
-	if f.Sending != nil {
-		f.Sending(p.draft)
-	}
 	if f.last, err = f.past.c.AppendAsync(ctx, draft); err != nil {
 		return &exchange.LineError{Line: p.line, Err: err}
 	}

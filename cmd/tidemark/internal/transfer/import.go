@@ -24,8 +24,6 @@ type Import struct {
 	SkipInvalid bool
 	// Overrule also imports what the cluster has deleted, trimmed or removed.
 	Overrule bool
-	// Sending, if not nil, is called with each message before it is sent.
-	Sending func(tidemark.Draft)
 	// Acknowledged, if not nil, is called for each acknowledgement, in the order of the lines. If
 	// it returns an error, the import ends.
 	Acknowledged func(*client.AppendResult) error

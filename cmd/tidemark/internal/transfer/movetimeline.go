@@ -280,12 +280,8 @@ func (t *movedTimeline) takeSettings(e *staging.Entry) {
 	t.change.ChannelAbove = cmp.Or(e.ChannelAbove, t.change.ChannelAbove)
 	t.change.ReadersReact = cmp.Or(e.ReadersReact, t.change.ReadersReact)
 	t.change.ModeratorsMentionAll = cmp.Or(e.ModeratorsMentionAll, t.change.ModeratorsMentionAll)
-	if e.AlwaysFanOut != nil {
-		t.change.AlwaysFanOut = e.AlwaysFanOut
-	}
-	if e.PrivateReadMarks != nil {
-		t.change.PrivateReadMarks = e.PrivateReadMarks
-	}
+	t.change.AlwaysFanOut = cmp.Or(e.AlwaysFanOut, t.change.AlwaysFanOut)
+	t.change.PrivateReadMarks = cmp.Or(e.PrivateReadMarks, t.change.PrivateReadMarks)
 }
 
 func (t *movedTimeline) accept(e *staging.Entry, at spot, duplicate bool) {

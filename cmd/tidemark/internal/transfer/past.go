@@ -201,8 +201,8 @@ func (p *past) look(ctx context.Context, inboxes bool, ids []tidemark.TimelineID
 	slices.Sort(ids)
 	for some := range slices.Chunk(slices.Compact(ids), maxLookups) {
 		found, err := p.heads(ctx, some)
-		blind := errors.Is(err, tidemark.ErrPermissionDenied) || errors.Is(err, errors.ErrUnsupported)
-		if errors.Is(err, tidemark.ErrPermissionDenied) && !inboxes {
+		blind := errors.Is(err, tidemark.ErrPermissionDenied)
+		if blind && !inboxes {
 			p.warnf("without the verb read, the import cannot tell what the cluster has deleted or trimmed, " +
 				"and adds that again")
 		}
@@ -272,9 +272,6 @@ func (p *past) sync(
 		synced, err := p.c.Sync(ctx, client.SyncRequest{Have: have, Limit: 1}, client.Linearizable())
 		if err != nil {
 			return err
-		}
-		if synced.Position.History == (tidemark.History{}) {
-			return errors.ErrUnsupported // Such a node answers alike for deleted timelines and for those never created.
 		}
 		visited := make(map[tidemark.TimelineID]bool, len(synced.Timelines))
 		for i := range synced.Timelines {

@@ -42,8 +42,7 @@ func (s *spool) clear() error {
 	return errors.Join(s.file.Truncate(0), err)
 }
 
-// moveTo writes all lines to w and removes them. It calls progress, if that is not nil, with each
-// chunk.
+// moveTo writes all lines to w and removes them. It calls progress with each chunk.
 func (s *spool) moveTo(w *exchange.Writer, progress func()) error {
 	if s.file != nil {
 		if _, err := s.file.Seek(0, io.SeekStart); err != nil {
@@ -67,9 +66,7 @@ type watchedReader struct {
 }
 
 func (r watchedReader) Read(p []byte) (int, error) {
-	if r.progress != nil {
-		r.progress()
-	}
+	r.progress()
 	return r.Reader.Read(p)
 }
 

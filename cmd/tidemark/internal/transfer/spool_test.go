@@ -35,7 +35,7 @@ func TestLongTimelineGoesThroughAFile(t *testing.T) {
 	}
 	body = "short"
 	fill(18, 18)
-	if err := errors.Join(s.moveTo(w, nil), w.Close()); err != nil {
+	if err := errors.Join(s.moveTo(w, func() {}), w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	lines := exchange.NewReader(&out)
