@@ -2,7 +2,7 @@ package history
 
 import (
 	"bufio"
-	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -27,99 +27,50 @@ type line struct {
 	Log       *LogEntry  `json:"log,omitempty"`
 }
 
-// Writer writes a history line by line. It is used by one goroutine at a time.
-type Writer struct {
-	encoder *json.Encoder
-	buffer  *bufio.Writer
-	zip     *gzip.Writer
-	file    *os.File
-}
-
-// Create begins a file, in gzip if path ends in ".gz". An existing one is replaced.
-func Create(path string, meta Meta) (*Writer, error) {
+// Write writes a history to a file, in gzip if path ends in ".gz". It replaces an existing file.
+func Write(path string, h *History) error {
 	file, err := os.Create(path)
-	if err != nil {
-		return nil, err
-	}
-	w := &Writer{file: file}
-	var out io.Writer = file
-	if strings.HasSuffix(path, ".gz") {
-		// The fastest level: a run must not wait for its own records.
-		w.zip, _ = gzip.NewWriterLevel(file, gzip.BestSpeed)
-		out = w.zip
-	}
-	w.buffer = bufio.NewWriterSize(out, 1<<18)
-	w.encoder = json.NewEncoder(w.buffer)
-	w.encoder.SetEscapeHTML(false)
-	if err := w.Meta(meta); err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	return w, nil
-}
-
-// Meta writes a meta line. The last one of a file counts.
-func (w *Writer) Meta(m Meta) error { return w.encoder.Encode(line{Meta: &m}) }
-
-// Operation writes an operation.
-func (w *Writer) Operation(op *Operation) error { return w.encoder.Encode(line{Operation: op}) }
-
-// Fault writes a fault.
-func (w *Writer) Fault(f Fault) error { return w.encoder.Encode(line{Fault: &f}) }
-
-// Sample writes a sample.
-func (w *Writer) Sample(s Sample) error { return w.encoder.Encode(line{Sample: &s}) }
-
-// Event writes an event.
-func (w *Writer) Event(e Event) error { return w.encoder.Encode(line{Event: &e}) }
-
-// Log writes an entry of a Raft log.
-func (w *Writer) Log(e LogEntry) error { return w.encoder.Encode(line{Log: &e}) }
-
-// Close ends the file.
-func (w *Writer) Close() error {
-	err := w.buffer.Flush()
-	if w.zip != nil {
-		err = errors.Join(err, w.zip.Close())
-	}
-	return errors.Join(err, w.file.Close())
-}
-
-// Write writes a whole history to a file, see Create.
-func Write(path string, h *History) (err error) {
-	w, err := Create(path, h.Meta)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, w.Close()) }()
-	for i := range h.Operations {
-		if err := w.Operation(&h.Operations[i]); err != nil {
-			return err
-		}
+	if !strings.HasSuffix(path, ".gz") {
+		return errors.Join(encode(file, h), file.Close())
 	}
-	for _, f := range h.Faults {
-		if err := w.Fault(f); err != nil {
-			return err
-		}
-	}
-	for _, s := range h.Samples {
-		if err := w.Sample(s); err != nil {
-			return err
-		}
-	}
-	for _, e := range h.Events {
-		if err := w.Event(e); err != nil {
-			return err
-		}
-	}
-	for _, e := range h.Logs {
-		if err := w.Log(e); err != nil {
-			return err
-		}
-	}
-	return nil
+	// The fastest level: a run must not wait for its own records.
+	zip, _ := gzip.NewWriterLevel(file, gzip.BestSpeed)
+	return errors.Join(encode(zip, h), zip.Close(), file.Close())
 }
 
-// Read reads a file of Write or of a spilling Recorder, and orders its operations by
+// encode writes the lines of a history. It skips all lines after the first error.
+func encode(out io.Writer, h *History) (err error) {
+	buffer := bufio.NewWriterSize(out, 1<<18)
+	encoder := json.NewEncoder(buffer)
+	encoder.SetEscapeHTML(false)
+	write := func(l line) {
+		if err == nil {
+			err = encoder.Encode(l)
+		}
+	}
+	write(line{Meta: &h.Meta})
+	for i := range h.Operations {
+		write(line{Operation: &h.Operations[i]})
+	}
+	for _, f := range h.Faults {
+		write(line{Fault: &f})
+	}
+	for _, s := range h.Samples {
+		write(line{Sample: &s})
+	}
+	for _, e := range h.Events {
+		write(line{Event: &e})
+	}
+	for _, e := range h.Logs {
+		write(line{Log: &e})
+	}
+	return cmp.Or(err, buffer.Flush())
+}
+
+// Read reads a file of Write, and orders its operations by
 // Invoked. An error other than ErrTruncated comes without a history, and names the line.
 func Read(path string) (*History, error) {
 	file, err := os.Open(path)
@@ -157,7 +108,7 @@ func decode(in io.Reader) (*History, error) {
 	reader := bufio.NewReaderSize(in, 1<<20)
 	var early error
 	for number := 1; early == nil; number++ {
-		text, err := readLine(reader)
+		text, err := reader.ReadBytes('\n')
 		if err == io.EOF && len(text) == 0 {
 			break
 		}
@@ -176,24 +127,6 @@ func decode(in io.Reader) (*History, error) {
 		slices.SortFunc(h.Operations, func(a, b Operation) int { return byInvoked(&a, &b) })
 	}
 	return h, early
-}
-
-// readLine returns a line without its end, however long it is. What comes with an
-// error is not a whole line.
-func readLine(reader *bufio.Reader) ([]byte, error) {
-	text, err := reader.ReadSlice('\n')
-	if err == bufio.ErrBufferFull {
-		long := bytes.Clone(text)
-		for err == bufio.ErrBufferFull {
-			text, err = reader.ReadSlice('\n')
-			long = append(long, text...)
-		}
-		text = long
-	}
-	if err != nil {
-		return text, err
-	}
-	return text[:len(text)-1], nil
 }
 
 // take adds what a line holds.

@@ -24,15 +24,12 @@ type Recorder struct {
 	lastProcess   int64
 	// open are the operations without an end, as they were begun.
 	open map[int64]Operation
-	// ended are chunks of chunkSize operations, the last one not yet full. It stays
-	// empty when operations are spilled.
+	// ended are chunks of chunkSize operations, the last one not yet full.
 	ended   [][]Operation
 	faults  []Fault
 	samples []Sample
 	events  []Event
 	logs    []LogEntry
-	spill   *Writer
-	failure error
 
 	words interner
 }
@@ -44,18 +41,6 @@ func NewRecorder(meta Meta) *Recorder {
 		meta.Started = now.UTC().Round(0)
 	}
 	return &Recorder{meta: meta, begun: now, open: make(map[int64]Operation)}
-}
-
-// NewSpillingRecorder starts the clock of a run whose operations, faults, samples
-// and logs are written as they end, and not kept in memory. Close ends the file; read it with Read.
-func NewSpillingRecorder(meta Meta, path string) (*Recorder, error) {
-	r := NewRecorder(meta)
-	w, err := Create(path, r.meta)
-	if err != nil {
-		return nil, err
-	}
-	r.spill = w
-	return r, nil
 }
 
 // Now is the time since the run began.
@@ -135,12 +120,8 @@ func (p *Process) End(op *Operation) {
 	r.keep(op)
 }
 
-// keep stores or spills an ended operation. The caller holds mu.
+// keep stores an ended operation. The caller holds mu.
 func (r *Recorder) keep(op *Operation) {
-	if r.spill != nil {
-		r.note(r.spill.Operation(op))
-		return
-	}
 	last := len(r.ended) - 1
 	if last < 0 || len(r.ended[last]) == chunkSize {
 		r.ended = append(r.ended, make([]Operation, 0, chunkSize))
@@ -149,21 +130,10 @@ func (r *Recorder) keep(op *Operation) {
 	r.ended[last] = append(r.ended[last], *op)
 }
 
-// note keeps the first error of spilling. The caller holds mu.
-func (r *Recorder) note(err error) {
-	if r.failure == nil {
-		r.failure = err
-	}
-}
-
 // Fault records what a nemesis did, when it is over.
 func (r *Recorder) Fault(f Fault) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.spill != nil {
-		r.note(r.spill.Fault(f))
-		return
-	}
 	r.faults = append(r.faults, f)
 }
 
@@ -171,10 +141,6 @@ func (r *Recorder) Fault(f Fault) {
 func (r *Recorder) Sample(s Sample) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.spill != nil {
-		r.note(r.spill.Sample(s))
-		return
-	}
 	r.samples = append(r.samples, s)
 }
 
@@ -182,52 +148,21 @@ func (r *Recorder) Sample(s Sample) {
 func (r *Recorder) Event(events ...Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.spill == nil {
-		r.events = append(r.events, events...)
-		return
-	}
-	for _, e := range events {
-		r.note(r.spill.Event(e))
-	}
+	r.events = append(r.events, events...)
 }
 
 // Log records entries of a node's Raft log.
 func (r *Recorder) Log(entries ...LogEntry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.spill == nil {
-		r.logs = append(r.logs, entries...)
-		return
-	}
-	for _, e := range entries {
-		r.note(r.spill.Log(e))
-	}
+	r.logs = append(r.logs, entries...)
 }
 
 // Amend changes what the run says about itself, such as which nodes are read back.
-// A spilled file gets a second meta line, which counts.
 func (r *Recorder) Amend(change func(*Meta)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	change(&r.meta)
-	if r.spill != nil {
-		r.note(r.spill.Meta(r.meta))
-	}
-}
-
-// Close spills the operations without an end and ends the file. It returns the
-// first error of spilling. Without a file it does nothing.
-func (r *Recorder) Close() error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.spill == nil {
-		return nil
-	}
-	for _, op := range r.opened() {
-		r.note(r.spill.Operation(&op))
-	}
-	r.note(r.spill.Close())
-	return r.failure
 }
 
 // opened are the operations without an end, in order. The caller holds mu.
@@ -240,7 +175,7 @@ func (r *Recorder) opened() []Operation {
 }
 
 // History is what was recorded up to now, ordered by Invoked. Operations without an
-// end are in it, with outcome Unknown. It is empty but for Meta if operations are spilled.
+// end are in it, with outcome Unknown.
 func (r *Recorder) History() *History {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"reflect"
 	"sync"
@@ -144,20 +145,13 @@ func assertRecorded(t *testing.T, h *History) {
 	}
 }
 
-// A spilling recorder keeps nothing in memory and writes the same.
-func TestSpilling(t *testing.T) {
+func TestRecordedHistoryIsReadBack(t *testing.T) {
 	for _, name := range []string{"history.jsonl", "history.jsonl.gz"} {
 		path := filepath.Join(t.TempDir(), name)
-		r, err := NewSpillingRecorder(Meta{Seed: 1 << 63}, path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		r := NewRecorder(Meta{Seed: 1 << 63})
 		record(r)
 		r.Amend(func(m *Meta) { m.ReadBack = []string{"n1"} })
-		if n := len(r.History().Operations); n != 0 {
-			t.Errorf("%d operations were kept", n)
-		}
-		if err := r.Close(); err != nil {
+		if err := Write(path, r.History()); err != nil {
 			t.Fatal(err)
 		}
 		h, err := Read(path)
@@ -171,14 +165,11 @@ func TestSpilling(t *testing.T) {
 	}
 }
 
-// An error of the disk is not forgotten.
-func TestSpillErrorIsReported(t *testing.T) {
-	r, err := NewSpillingRecorder(Meta{}, "/dev/full")
-	if err != nil {
+func TestWriteReportsAFullDisk(t *testing.T) {
+	if _, err := os.Stat("/dev/full"); err != nil {
 		t.Skip("no /dev/full here: ", err)
 	}
-	record(r)
-	if r.Close() == nil {
+	if Write("/dev/full", sampleHistory()) == nil {
 		t.Error("a full disk went unnoticed")
 	}
 }
