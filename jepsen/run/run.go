@@ -181,7 +181,7 @@ func (r *run) live(ctx context.Context) error {
 func pauseFor(rate int, workloads []workload.Workload) time.Duration {
 	threads := 0
 	for _, w := range workloads {
-		threads += w.Threads()
+		threads += w.Threads
 	}
 	return time.Duration(threads) * time.Second / time.Duration(rate)
 }

@@ -87,14 +87,34 @@ func (t *Thread) appendOne(
 	default:
 		result, op.Outcome, op.Error = t.stream(ctx, draft, expected)
 	}
+	t.endAppend(op, result)
+	return op.Outcome, op.Error
+}
+
+// appendAs appends through the SDK, and records that as op. It returns how the append ended.
+func (t *Thread) appendAs(
+	ctx context.Context, op history.Operation, draft client.Draft, options ...client.AppendOption,
+) history.Outcome {
+	ctx, cancel := context.WithTimeout(ctx, t.Patience)
+	defer cancel()
+	op.Node, op.Via, op.Timeline = t.door.Node, history.ViaStream, string(draft.Timeline)
+	op.Items = []history.Item{itemOf(draft, nil)}
+	begun := t.process.Begin(op)
+	result, err := t.door.SDK.Append(ctx, draft, options...)
+	begun.Outcome, begun.Error = writeOutcome(err)
+	t.endAppend(begun, result)
+	return begun.Outcome
+}
+
+// endAppend ends an operation with one item, whose outcome is set.
+func (t *Thread) endAppend(op *history.Operation, result *client.AppendResult) {
 	item := &op.Items[0]
 	item.Outcome, item.Error = op.Outcome, op.Error
-	if result != nil {
+	if op.Outcome == history.OK {
 		fill(item, result)
 		t.Board.reached(item.Timeline, item.SeqID)
 	}
 	t.end(op)
-	return op.Outcome, op.Error
 }
 
 func (t *Thread) stream(

@@ -8,36 +8,23 @@ import (
 )
 
 // streams appends through the SDK, whose clients share a pipelined stream.
-type streams struct{}
-
-func (streams) Name() string { return "stream" }
-func (streams) Threads() int { return 24 }
-
-func (streams) Run(ctx context.Context, t *Thread) {
-	for {
+func streams(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.stay()
 		draft := t.draft(t.Board.choose(t.rand))
 		if outcome, _ := t.appendOne(ctx, history.ViaStream, draft, nil); outcome == history.Unknown {
 			// Settled as the SDK tells its users to: by the same draft once more.
 			t.appendOne(ctx, history.ViaStream, draft, nil)
 		}
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }
-
-// unaries appends by single calls to single nodes, and tries again elsewhere.
-type unaries struct{}
-
-func (unaries) Name() string { return "unary" }
-func (unaries) Threads() int { return 8 }
 
 // unaryAttempts bounds how often one message is tried.
 const unaryAttempts = 5
 
-func (unaries) Run(ctx context.Context, t *Thread) {
-	for {
+// unaries appends by single calls to single nodes, and tries again elsewhere.
+func unaries(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(hasUnary)
 		draft := t.draft(t.Board.choose(t.rand))
 		for range unaryAttempts {
@@ -47,27 +34,20 @@ func (unaries) Run(ctx context.Context, t *Thread) {
 			}
 			t.enterAny(hasUnary)
 		}
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }
 
 func hasUnary(d *Door) bool { return d.Unary != nil }
+func isFree(d *Door) bool   { return d.Node == "" }
 func anyDoor(*Door) bool    { return true }
-
-// batches appends several messages in one call: to several timelines or one, each
-// for itself or all or nothing.
-type batches struct{}
-
-func (batches) Name() string { return "batch" }
-func (batches) Threads() int { return 4 }
 
 // maxBatch is the most messages of one batch of this workload.
 const maxBatch = 12
 
-func (batches) Run(ctx context.Context, t *Thread) {
-	for {
+// batches appends several messages in one call: to several timelines or one, each
+// for itself or all or nothing.
+func batches(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		var drafts []client.Draft
 		same := t.chance(0.3)
@@ -86,9 +66,6 @@ func (batches) Run(ctx context.Context, t *Thread) {
 			drafts = append(drafts, t.draft(timeline))
 		}
 		t.appendBatch(ctx, drafts, t.chance(0.5))
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }
 
@@ -152,13 +129,8 @@ func together(op *history.Operation) history.Outcome {
 }
 
 // reuses sends the same message id from several clients.
-type reuses struct{}
-
-func (reuses) Name() string { return "reuse" }
-func (reuses) Threads() int { return 4 }
-
-func (reuses) Run(ctx context.Context, t *Thread) {
-	for {
+func reuses(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		timeline := t.Board.choose(t.rand)
 		draft, ok := t.Board.recent(timeline, t.rand)
@@ -174,29 +146,20 @@ func (reuses) Run(ctx context.Context, t *Thread) {
 			via = history.ViaUnary
 		}
 		t.appendOne(ctx, via, draft, nil)
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }
-
-// races appends on the condition that nobody else did: of all that expect the same
-// last SeqID at most one may succeed.
-type races struct{}
-
-func (races) Name() string { return "race" }
-func (races) Threads() int { return 6 }
 
 // racedTimelines is how many of the cold timelines are raced for.
 const racedTimelines = 3
 
-func (races) Run(ctx context.Context, t *Thread) {
-	var timelines []string
-	timelines = append(timelines, t.Board.Timelines()...)
+// races appends on the condition that nobody else did: of all that expect the same
+// last SeqID at most one may succeed.
+func races(ctx context.Context, t *Thread) {
+	timelines := t.Board.Timelines()
 	timelines = timelines[max(0, len(timelines)-racedTimelines):]
-	for {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
-		timeline := timelines[t.rand.IntN(len(timelines))]
+		timeline := t.oneOf(timelines)
 		expected := t.Board.last(timeline)
 		if t.chance(0.3) {
 			if last, ok := t.head(ctx, timeline, history.Linearizable); ok {
@@ -204,8 +167,5 @@ func (races) Run(ctx context.Context, t *Thread) {
 			}
 		}
 		t.appendOne(ctx, history.ViaStream, t.draft(timeline), &expected)
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }

@@ -10,30 +10,22 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// attributes sets and removes attributes of a few timelines, several clients the same ones, and
-// looks at them. Each call is sent once: a repeated one may undo what came between.
-type attributes struct{}
-
-func (attributes) Name() string { return "update" }
-func (attributes) Threads() int { return 2 }
-
 // AttributedTimelines are those whose attributes are changed.
 func AttributedTimelines() []string { return []string{"attributes/1", "attributes/2"} }
 
 // attributeKeys are few, so that clients meet.
 const attributeKeys = 3
 
-func (attributes) Run(ctx context.Context, t *Thread) {
-	for {
-		t.enterAny(func(door *Door) bool { return door.Unary != nil })
-		timeline := AttributedTimelines()[t.rand.IntN(len(AttributedTimelines()))]
+// attributes sets and removes attributes of a few timelines, several clients the same ones, and
+// looks at them. Each call is sent once: a repeated one may undo what came between.
+func attributes(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
+		t.enterAny(hasUnary)
+		timeline := t.oneOf(AttributedTimelines())
 		if t.chance(0.4) {
 			t.updateAttributes(ctx, timeline)
 		} else {
 			t.readAttributes(ctx, timeline)
-		}
-		if !t.pause(ctx) {
-			return
 		}
 	}
 }

@@ -12,13 +12,6 @@ import (
 	"tidemark/jepsen/history"
 )
 
-// backups reads whole backups from nodes, now and then two from the same one, and checks each
-// that ended without an error.
-type backups struct{}
-
-func (backups) Name() string { return "backup" }
-func (backups) Threads() int { return 1 }
-
 // rarely is how many pauses an operation on all data is followed by: it costs as much as many
 // others.
 const rarely = 40
@@ -26,17 +19,16 @@ const rarely = 40
 // backupPatience is how much longer than other operations a backup may take.
 const backupPatience = 4
 
-func (backups) Run(ctx context.Context, t *Thread) {
-	for {
+// backups reads whole backups from nodes, now and then two from the same one, and checks each
+// that ended without an error.
+func backups(ctx context.Context, t *Thread) {
+	for more := t.pause(ctx); more; more = t.pauses(ctx, rarely) {
 		t.enterAny(func(door *Door) bool { return door.Node != "" })
 		t.nowAndThenTwice(func(process *history.Process) {
 			bounded, cancel := context.WithTimeout(ctx, backupPatience*t.Patience)
 			defer cancel()
 			_ = Backup(bounded, process, t.door.SDK, t.door.Node, history.KindBackup, &t.Tally)
 		})
-		if !t.pauseLong(ctx) {
-			return
-		}
 	}
 }
 
@@ -51,9 +43,9 @@ func (t *Thread) nowAndThenTwice(do func(*history.Process)) {
 	other.Wait()
 }
 
-// pauseLong is pause as often as is due after an expensive operation.
-func (t *Thread) pauseLong(ctx context.Context) bool {
-	for range rarely {
+// pauses is pause n times, after an expensive operation.
+func (t *Thread) pauses(ctx context.Context, n int) bool {
+	for range n {
 		if !t.pause(ctx) {
 			return false
 		}
@@ -86,24 +78,16 @@ func Backup(
 	return err
 }
 
-// audits compares all nodes while they are written to, also two clients at the same time.
-type audits struct{}
-
-func (audits) Name() string { return "audit" }
-func (audits) Threads() int { return 1 }
-
 // auditPatience is how much longer than other operations an audit may take.
 const auditPatience = 6
 
-func (audits) Run(ctx context.Context, t *Thread) {
-	for {
+// audits compares all nodes while they are written to, also two clients at the same time.
+func audits(ctx context.Context, t *Thread) {
+	for more := t.pause(ctx); more; more = t.pauses(ctx, rarely) {
 		t.enterAny(anyDoor)
 		t.nowAndThenTwice(func(process *history.Process) {
 			_ = Audit(ctx, process, t.door.SDK, t.door.Node, history.KindAudit, auditPatience*t.Patience, &t.Tally)
 		})
-		if !t.pauseLong(ctx) {
-			return
-		}
 	}
 }
 

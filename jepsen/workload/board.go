@@ -32,14 +32,7 @@ type known struct {
 
 // NewBoard names the timelines of a run.
 func NewBoard(hot, cold int) *Board {
-	b := &Board{known: map[string]*known{}}
-	for i := range hot {
-		b.hot = append(b.hot, fmt.Sprintf("hot/%d", i+1))
-	}
-	for i := range cold {
-		b.cold = append(b.cold, fmt.Sprintf("cold/%d", i+1))
-	}
-	return b
+	return &Board{hot: numbered("hot/", hot), cold: numbered("cold/", cold), known: map[string]*known{}}
 }
 
 // Timelines are all timelines to which anything may have been appended.

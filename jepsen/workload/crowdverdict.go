@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -49,13 +50,7 @@ func await(ctx context.Context, check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, phonePatience)
 	defer cancel()
 	for {
-		err := check(ctx)
-		if err == nil {
-			return nil
-		}
-		select {
-		case <-time.After(tailLook):
-		case <-ctx.Done():
+		if err := check(ctx); err == nil || !pause.For(ctx, tailLook) {
 			return err
 		}
 	}

@@ -12,18 +12,13 @@ import (
 	"tidemark/jepsen/history"
 )
 
-// cursors acknowledges, also backwards and from several devices of one reader, by
-// Ack and in reads, and lists cursors.
-type cursors struct{}
-
-func (cursors) Name() string { return "cursor" }
-func (cursors) Threads() int { return 6 }
-
 // readers is how many readers there are. Few, so that they meet.
 const readers = 5
 
-func (cursors) Run(ctx context.Context, t *Thread) {
-	for {
+// cursors acknowledges, also backwards and from several devices of one reader, by
+// Ack and in reads, and lists cursors.
+func cursors(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		reader := fmt.Sprintf("reader/%d", 1+t.rand.IntN(readers))
 		switch n := t.rand.IntN(10); {
@@ -35,9 +30,6 @@ func (cursors) Run(ctx context.Context, t *Thread) {
 			t.listByTimeline(ctx, t.Board.choose(t.rand), t.level())
 		default:
 			t.listByReader(ctx, reader, t.level())
-		}
-		if !t.pause(ctx) {
-			return
 		}
 	}
 }

@@ -11,6 +11,6 @@
 //
 // # Adding a workload
 //
-// A new workload consists of one file that implements Workload, an entry in All, and a checker that
+// A new workload consists of the function of its threads, an entry in All, and a checker that
 // knows its Kind.
 package workload

@@ -9,18 +9,10 @@ import (
 )
 
 // explains asks what became of messages: of those that were fanned out, and of others.
-type explains struct{}
-
-func (explains) Name() string { return "explain" }
-func (explains) Threads() int { return 1 }
-
-func (explains) Run(ctx context.Context, t *Thread) {
-	for {
+func explains(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		t.explainOne(ctx)
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }
 

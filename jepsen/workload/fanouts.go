@@ -10,14 +10,6 @@ import (
 	"tidemark/jepsen/history"
 )
 
-// fanouts appends to groups, and so to the inboxes of their members, and reads inboxes.
-// The recipient set of a group is what it will be before anything is appended, so that
-// each message has to be in each inbox of it.
-type fanouts struct{}
-
-func (fanouts) Name() string { return "fanout" }
-func (fanouts) Threads() int { return 4 }
-
 const (
 	groups = 2
 	// membersOfGroup are how many inboxes a group has; half of them are also those of the next.
@@ -27,12 +19,7 @@ const (
 )
 
 // Groups are the timelines that are fanned out.
-func Groups() (names []string) {
-	for i := range groups {
-		names = append(names, fmt.Sprintf("group/%d", i+1))
-	}
-	return names
-}
+func Groups() []string { return numbered("group/", groups) }
 
 // inboxesOf are the inboxes of the recipient set of the group with the number, from 0 on.
 func inboxesOf(group int) (inboxes []string) {
@@ -52,9 +39,12 @@ func Inboxes() []string {
 	return slices.Compact(inboxes)
 }
 
-func (fanouts) Run(ctx context.Context, t *Thread) {
+// fanouts appends to groups, and so to the inboxes of their members, and reads inboxes.
+// The recipient set of a group is what it will be before anything is appended, so that
+// each message has to be in each inbox of it.
+func fanouts(ctx context.Context, t *Thread) {
 	ready := make([]bool, groups)
-	for {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		group := t.rand.IntN(groups)
 		switch {
@@ -63,11 +53,7 @@ func (fanouts) Run(ctx context.Context, t *Thread) {
 		case t.chance(0.6):
 			t.fanOut(ctx, group)
 		default:
-			inboxes := Inboxes()
-			t.readInbox(ctx, inboxes[t.rand.IntN(len(inboxes))], t.level())
-		}
-		if !t.pause(ctx) {
-			return
+			t.readInbox(ctx, t.oneOf(Inboxes()), t.level())
 		}
 	}
 }
@@ -93,48 +79,20 @@ func (t *Thread) fanOut(ctx context.Context, group int) {
 		options = append(options, client.FanOutTo(listedInbox))
 		inboxes = append(inboxes, listedInbox)
 	}
-	for range 2 {
-		if t.fanOutOnce(ctx, draft, inboxes, options) != history.Unknown {
-			return
-		}
+	op := history.Operation{Kind: history.KindFanOut, Inboxes: inboxes}
+	outcome := t.appendAs(ctx, op, draft, options...)
+	if outcome == history.Unknown {
+		outcome = t.appendAs(ctx, op, draft, options...)
 	}
-}
-
-func (t *Thread) fanOutOnce(
-	ctx context.Context, draft client.Draft, inboxes []string, options []client.AppendOption,
-) history.Outcome {
-	ctx, cancel := context.WithTimeout(ctx, t.Patience)
-	defer cancel()
-	op := t.process.Begin(history.Operation{
-		Node: t.door.Node, Kind: history.KindFanOut, Via: history.ViaStream,
-		Timeline: string(draft.Timeline), Items: []history.Item{itemOf(draft, nil)}, Inboxes: inboxes,
-	})
-	result, err := t.door.SDK.Append(ctx, draft, options...)
-	op.Outcome, op.Error = writeOutcome(err)
-	item := &op.Items[0]
-	item.Outcome, item.Error = op.Outcome, op.Error
-	if err == nil {
-		fill(item, result)
+	if outcome == history.OK {
 		t.Board.sent(draft)
-		t.Board.reached(string(draft.Timeline), item.SeqID)
 	}
-	t.end(op)
-	return op.Outcome
 }
 
 // readInbox reads the end of an inbox.
 func (t *Thread) readInbox(ctx context.Context, inbox, level string) {
-	ctx, cancel := context.WithTimeout(ctx, t.Patience)
-	defer cancel()
-	op := history.Operation{
-		Node: t.door.Node, Kind: history.KindInbox, Level: level, Timeline: inbox,
+	t.readAs(ctx, history.Operation{
+		Kind: history.KindInbox, Level: level, Timeline: inbox,
 		Start: history.Newest, Direction: history.Backward, Limit: maxPage,
-	}
-	at := t.consistency(&op)
-	begun := t.process.Begin(op)
-	page, err := t.door.SDK.Read(ctx, tidemark.TimelineID(inbox), client.Newest(maxPage), at)
-	if begun.Outcome, begun.Error = ReadOutcome(err); page != nil {
-		Show(begun, page)
-	}
-	t.end(begun)
+	}, client.Newest(maxPage))
 }

@@ -7,15 +7,9 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 )
-
-// feeds reads the change feed, and now and then goes on through another door from a
-// position that it has got to, which may be amid what one log entry changed.
-type feeds struct{}
-
-func (feeds) Name() string { return "changes" }
-func (feeds) Threads() int { return 2 }
 
 const (
 	// feedStay is the mean time after which a reader goes on through another door.
@@ -26,24 +20,20 @@ const (
 
 // feeding is one thread of the workload.
 type feeding struct {
-	*Thread
-	timelines map[tidemark.TimelineID]*followed
-	position  tidemark.ChangePosition
+	*tailing
+	position tidemark.ChangePosition
 }
 
-func (feeds) Run(ctx context.Context, t *Thread) {
-	w := &feeding{Thread: t, timelines: map[tidemark.TimelineID]*followed{}}
-	for _, name := range t.Board.Timelines() {
-		w.timelines[tidemark.TimelineID(name)] = &followed{
-			process: t.Recorder.NewProcess("changes"), digest: tidemark.InitialDigest(tidemark.TimelineID(name)),
+// feeds reads the change feed, and now and then goes on through another door from a
+// position that it has got to, which may be amid what one log entry changed.
+func feeds(ctx context.Context, t *Thread) {
+	w := &feeding{tailing: t.newTailing("changes", t.Board.Timelines(), history.KindChanges, history.KindChangesEnd)}
+	w.roam(ctx, feedStay, w.through)
+	w.finish(ctx, func(ctx context.Context, complete func() bool) {
+		for !complete() && ctx.Err() == nil {
+			w.through(ctx, complete)
 		}
-	}
-	for !t.Stopped() && ctx.Err() == nil {
-		t.enterAny(anyDoor)
-		until := time.Now().Add(feedStay/2 + time.Duration(t.rand.Int64N(int64(feedStay))))
-		w.through(ctx, func() bool { return t.Stopped() || time.Now().After(until) || !t.isOpen() })
-	}
-	w.finish(ctx)
+	})
 }
 
 // through reads through the thread's door until done says so. What came last it takes only
@@ -66,10 +56,7 @@ func (w *feeding) through(ctx context.Context, done func() bool) {
 		case err == nil:
 			w.got(batch.Changes, batch.Position)
 		case errors.Is(err, tidemark.ErrUpgradeIncomplete):
-			select {
-			case <-ctx.Done():
-			case <-time.After(feedRetry):
-			}
+			pause.For(ctx, feedRetry)
 			return
 		case !errors.Is(err, context.DeadlineExceeded):
 			return
@@ -86,14 +73,14 @@ func (w *feeding) got(changes []client.Change, position tidemark.ChangePosition)
 	words := map[tidemark.TimelineID][]tidemark.Message{}
 	for i := range changes {
 		c := &changes[i]
-		f := w.timelines[c.Timeline]
+		f := w.timelines[string(c.Timeline)]
 		if f == nil || c.Kind != tidemark.ChangeAppended {
 			continue
 		}
 		op := operations[c.Timeline]
 		if op == nil {
 			op = f.process.Begin(history.Operation{
-				Node: w.door.Node, Kind: history.KindChanges, Timeline: string(c.Timeline), From: f.last,
+				Node: w.door.Node, Kind: w.kind, Timeline: string(c.Timeline), From: f.last,
 			})
 			operations[c.Timeline] = op
 		}
@@ -107,7 +94,7 @@ func (w *feeding) got(changes []client.Change, position tidemark.ChangePosition)
 		words[c.Timeline] = append(words[c.Timeline], message)
 	}
 	for name, op := range operations {
-		f := w.timelines[name]
+		f := w.timelines[string(name)]
 		if op.Start == "" {
 			op.BadDigest = history.FirstBadDigest(f.digest, words[name])
 		}
@@ -118,40 +105,4 @@ func (w *feeding) got(changes []client.Change, position tidemark.ChangePosition)
 		w.Tally.count(op)
 	}
 	w.position = position
-}
-
-// finish goes on until it has got what is there when the load has ended, and records
-// what was missing then.
-func (w *feeding) finish(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, tailEndPatience)
-	defer cancel()
-	w.enterAny(func(d *Door) bool { return d.Node == "" })
-	heads := map[tidemark.TimelineID]uint64{}
-	for name := range w.timelines {
-		head, err := w.door.SDK.Timeline(ctx, name)
-		if err == nil {
-			heads[name] = uint64(head.Last)
-		} else if !errors.Is(err, tidemark.ErrTimelineNotFound) {
-			return // not one node serves: another checker tells
-		}
-	}
-	complete := func() bool {
-		for name, last := range heads {
-			if w.timelines[name].last < last {
-				return false
-			}
-		}
-		return true
-	}
-	for !complete() && ctx.Err() == nil {
-		w.through(ctx, complete)
-	}
-	for name, last := range heads {
-		f := w.timelines[name]
-		op := f.process.Begin(history.Operation{
-			Node: w.door.Node, Kind: history.KindChangesEnd, Timeline: string(name), From: f.last,
-		})
-		op.HeadLast, op.Outcome = last, history.OK
-		f.process.End(op)
-	}
 }

@@ -18,6 +18,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/device"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -100,14 +101,7 @@ func (g Gateways) api(random *rand.Rand) pb.TimelineServiceClient {
 }
 
 // ThroughGateways returns the workloads that need Environment.Gateways.
-func ThroughGateways() []Workload { return []Workload{sockets{}, posts{}} }
-
-// sockets are devices that follow all timelines by WebSocket. They come and go, each time at any gateway, and are
-// judged as tails.
-type sockets struct{}
-
-func (sockets) Name() string { return "device" }
-func (sockets) Threads() int { return 4 }
+func ThroughGateways() []Workload { return []Workload{{"device", 4, sockets}, {"post", 4, posts}} }
 
 const (
 	devicePing = time.Second
@@ -115,8 +109,12 @@ const (
 	deviceSilence = 3 * devicePing
 )
 
-func (sockets) Run(ctx context.Context, t *Thread) {
-	t.tailBy(ctx, t.Board.Timelines(), history.KindTail, history.KindTailEnd, (*tailing).throughGateways)
+// sockets are devices that follow all timelines by WebSocket. They come and go, each time at any gateway, and are
+// judged as tails.
+func sockets(ctx context.Context, t *Thread) {
+	w := t.newTailing("tail", t.Board.Timelines(), history.KindTail, history.KindTailEnd)
+	w.roam(ctx, tailStay, w.throughGateways)
+	w.finish(ctx, w.throughGateways)
 }
 
 // throughGateways follows until done says so.
@@ -128,10 +126,7 @@ func (w *tailing) throughGateways(ctx context.Context, done func() bool) {
 			}
 			return frame.GetEnded() == nil && !done()
 		})
-		select {
-		case <-time.After(tailLook):
-		case <-ctx.Done():
-		}
+		pause.For(ctx, tailLook)
 	}
 }
 
@@ -180,13 +175,8 @@ func plainMessages(list []*pb.Message) []client.Message {
 }
 
 // posts appends by HTTP to any gateway, and tries again at another. It relies on docs/errors.md alone.
-type posts struct{}
-
-func (posts) Name() string { return "post" }
-func (posts) Threads() int { return 4 }
-
-func (posts) Run(ctx context.Context, t *Thread) {
-	for t.enterAny(func(d *Door) bool { return d.Node == "" }); t.pause(ctx); {
+func posts(ctx context.Context, t *Thread) {
+	for t.enterAny(isFree); t.pause(ctx); {
 		draft := t.draft(t.Board.choose(t.rand))
 		for range unaryAttempts {
 			if outcome, _ := t.appendOne(ctx, history.ViaGateway, draft, nil); outcome == history.OK || !t.pause(ctx) {

@@ -2,7 +2,6 @@ package workload
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -10,13 +9,6 @@ import (
 	"tidemark/client"
 	"tidemark/jepsen/history"
 )
-
-// imports puts histories of its own into timelines, each of which one thread writes, also
-// again, with parts that are there, and wrong ones, which must be refused; and reads them.
-type imports struct{}
-
-func (imports) Name() string { return "import" }
-func (imports) Threads() int { return importers }
 
 const (
 	importers = 2
@@ -28,12 +20,7 @@ const (
 var importedStarts = []uint64{1, 101, 1, 1001}
 
 // ImportedTimelines are those that histories are imported into.
-func ImportedTimelines() (names []string) {
-	for i := range importedStarts {
-		names = append(names, fmt.Sprintf("imported/%d", i+1))
-	}
-	return names
-}
+func ImportedTimelines() []string { return numbered("imported/", len(importedStarts)) }
 
 // imported is the history of one timeline.
 type imported struct {
@@ -46,7 +33,9 @@ type imported struct {
 	acked    int
 }
 
-func (imports) Run(ctx context.Context, t *Thread) {
+// imports puts histories of its own into timelines, each of which one thread writes, also
+// again, with parts that are there, and wrong ones, which must be refused; and reads them.
+func imports(ctx context.Context, t *Thread) {
 	var all []*imported
 	for i, name := range ImportedTimelines() {
 		if i%importers != t.number%importers {
@@ -60,7 +49,7 @@ func (imports) Run(ctx context.Context, t *Thread) {
 		}
 		all = append(all, h)
 	}
-	for {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		h := all[t.rand.IntN(len(all))]
 		switch n := t.rand.IntN(10); {
@@ -75,9 +64,6 @@ func (imports) Run(ctx context.Context, t *Thread) {
 				Kind: history.KindImport, Level: t.level(), Timeline: h.timeline,
 				From: h.start + t.rand.Uint64N(uint64(len(h.messages))+1),
 			})
-		}
-		if !t.pause(ctx) {
-			return
 		}
 	}
 }

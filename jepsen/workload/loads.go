@@ -9,14 +9,6 @@ import (
 	"tidemark/client"
 )
 
-// loads append to timelines of their own and record nothing but a count, so that a run
-// under load for an hour fits into memory. They run only when asked for by name. What
-// they wrote is compared by audits, and not read back.
-type loads struct{}
-
-func (loads) Name() string { return "load" }
-func (loads) Threads() int { return loadThreads }
-
 const (
 	// loadThreads is how many appends of loads are under way at most.
 	loadThreads = 48
@@ -24,8 +16,11 @@ const (
 	loadTimelines = 16
 )
 
-func (loads) Run(ctx context.Context, t *Thread) {
-	t.enterAny(func(d *Door) bool { return d.Node == "" })
+// loads append to timelines of their own and record nothing but a count, so that a run
+// under load for an hour fits into memory. They run only when asked for by name. What
+// they wrote is compared by audits, and not read back.
+func loads(ctx context.Context, t *Thread) {
+	t.enterAny(isFree)
 	next := time.Now()
 	for ctx.Err() == nil && !t.Stopped() {
 		if rate := t.LoadRate.Load(); rate > 0 {

@@ -9,15 +9,8 @@ import (
 	"tidemark/jepsen/history"
 )
 
-// olds edits, redacts, trims and deletes messages that are archived. The other workloads change their few timelines so
-// often that little of those gets old, so this one has more timelines. It records the same kinds of operations.
-type olds struct{}
-
-func (olds) Name() string { return "old" }
-func (olds) Threads() int { return 16 }
-
 // OfArchive returns the workloads that a run with an archive adds.
-func OfArchive() []Workload { return []Workload{olds{}} }
+func OfArchive() []Workload { return []Workload{{"old", 16, olds}} }
 
 const (
 	// archiveAfter and keepHot are the policy of a run with an archive.
@@ -55,8 +48,10 @@ func archiving(p tidemark.Policy) tidemark.Policy {
 	return p
 }
 
-func (olds) Run(ctx context.Context, t *Thread) {
-	for {
+// olds edits, redacts, trims and deletes messages that are archived. The other workloads change their few timelines so
+// often that little of those gets old, so this one has more timelines. It records the same kinds of operations.
+func olds(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		switch t.number % 4 {
 		case 0:
@@ -65,9 +60,6 @@ func (olds) Run(ctx context.Context, t *Thread) {
 			t.deleteOld(ctx, t.oneOf(OldDeleted()))
 		default:
 			t.reviseOld(ctx, t.oneOf(OldRevised()))
-		}
-		if !t.pause(ctx) {
-			return
 		}
 	}
 }
@@ -102,9 +94,7 @@ func (t *Thread) deleteOld(ctx context.Context, timeline string) {
 	case t.chance(0.7):
 		t.appendDeletable(ctx, timeline)
 	default:
-		t.readFrom(ctx, history.Operation{
-			Kind: history.KindDeleting, Level: t.level(), Timeline: timeline, From: t.anywhere(timeline),
-		})
+		t.readDeletable(ctx, timeline)
 	}
 }
 

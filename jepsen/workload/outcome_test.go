@@ -137,7 +137,7 @@ func TestNamed(t *testing.T) {
 		t.Errorf("no names are %d workloads (%v)", len(all), err)
 	}
 	one, err := Named("race")
-	if err != nil || len(one) != 1 || one[0].Name() != "race" {
+	if err != nil || len(one) != 1 || one[0].Name != "race" {
 		t.Errorf("race is %v (%v)", one, err)
 	}
 	if _, err := Named("walk"); err == nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark/device"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/internal/participation"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -60,10 +61,7 @@ func newGuestDevice(of *caller) *guestDevice {
 func (d *guestDevice) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		d.session(ctx)
-		select {
-		case <-time.After(guestPause):
-		case <-ctx.Done():
-		}
+		pause.For(ctx, guestPause)
 	}
 	for room := range d.latest {
 		d.record(room)

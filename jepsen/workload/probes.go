@@ -9,12 +9,7 @@ import (
 // probes append through SDK clients that choose their nodes themselves, so that the
 // times of their acknowledgements tell when the cluster could be written to. They
 // run only when asked for by name.
-type probes struct{}
-
-func (probes) Name() string { return "probe" }
-func (probes) Threads() int { return 12 }
-
-func (probes) Run(ctx context.Context, t *Thread) {
+func probes(ctx context.Context, t *Thread) {
 	var free []*Door
 	for _, door := range t.Doors() {
 		if door.Node == "" {
@@ -22,10 +17,7 @@ func (probes) Run(ctx context.Context, t *Thread) {
 		}
 	}
 	t.enter(free[t.number%len(free)])
-	for {
+	for t.pause(ctx) {
 		t.appendOne(ctx, history.ViaStream, t.draft(t.Board.choose(t.rand)), nil)
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }

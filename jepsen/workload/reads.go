@@ -10,13 +10,8 @@ import (
 )
 
 // reads reads pages, single messages and heads, at each level.
-type reads struct{}
-
-func (reads) Name() string { return "read" }
-func (reads) Threads() int { return 10 }
-
-func (reads) Run(ctx context.Context, t *Thread) {
-	for {
+func reads(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		timeline := t.Board.choose(t.rand)
 		level := t.level()
@@ -29,9 +24,6 @@ func (reads) Run(ctx context.Context, t *Thread) {
 			t.getByID(ctx, timeline, level)
 		default:
 			t.head(ctx, timeline, level)
-		}
-		if !t.pause(ctx) {
-			return
 		}
 	}
 }
@@ -65,14 +57,12 @@ const maxPage = 50
 
 // page reads one page from a place that is chosen at random.
 func (t *Thread) page(ctx context.Context, timeline, level string) {
-	ctx, cancel := context.WithTimeout(ctx, t.Patience)
-	defer cancel()
 	op := history.Operation{
-		Node: t.door.Node, Kind: history.KindRead, Level: level, Timeline: timeline,
+		Kind: history.KindRead, Level: level, Timeline: timeline,
 		Start: history.FromSeq, From: 1, Direction: history.Forward, Limit: 1 + t.rand.IntN(maxPage),
 	}
 	options := []client.ReadOption{client.Limit(op.Limit)}
-	place := 1 + t.rand.Uint64N(t.Board.last(timeline)+2)
+	place := t.anywhere(timeline)
 	switch t.rand.IntN(5) {
 	case 0:
 		op.From = place
@@ -87,15 +77,25 @@ func (t *Thread) page(ctx context.Context, timeline, level string) {
 		op.From, op.Start, op.Direction = 0, history.Newest, history.Backward
 		options = append(options, client.Newest(op.Limit))
 	}
+	t.readAs(ctx, op, options...)
+}
+
+// readAs reads a page of op.Timeline at op.Level, and records it as op. It returns nil if there is no page.
+func (t *Thread) readAs(ctx context.Context, op history.Operation, options ...client.ReadOption) *client.Page {
+	ctx, cancel := context.WithTimeout(ctx, t.Patience)
+	defer cancel()
+	op.Node = t.door.Node
 	options = append(options, t.consistency(&op))
 	begun := t.process.Begin(op)
-	page, err := t.door.SDK.Read(ctx, tidemark.TimelineID(timeline), options...)
-	begun.Outcome, begun.Error = ReadOutcome(err)
-	if page != nil {
+	page, err := t.door.SDK.Read(ctx, tidemark.TimelineID(op.Timeline), options...)
+	if begun.Outcome, begun.Error = ReadOutcome(err); page != nil {
 		Show(begun, page)
-		t.Board.reached(timeline, begun.HeadLast)
+		t.Board.reached(op.Timeline, begun.HeadLast)
+	} else {
+		begun.Staleness = untold(begun)
 	}
 	t.end(begun)
+	return page
 }
 
 // Show records what a page showed.
@@ -145,7 +145,7 @@ func seenOf(m *client.Message) (history.Seen, tidemark.Message) {
 
 // get reads one message by its SeqID, and getByID by its message id.
 func (t *Thread) get(ctx context.Context, timeline, level string) {
-	seq := 1 + t.rand.Uint64N(t.Board.last(timeline)+2)
+	seq := t.anywhere(timeline)
 	t.single(ctx, history.Operation{Timeline: timeline, Level: level, Start: history.FromSeq, From: seq},
 		func(ctx context.Context, at client.Consistency) (client.Message, error) {
 			return t.door.SDK.Get(ctx, tidemark.TimelineID(timeline), tidemark.SeqID(seq), at)

@@ -14,28 +14,18 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// restores backs the cluster up all the time, as an operator's schedule does. What the backups hold is
-// restored after the run, and judged there.
-type restores struct{}
-
-func (restores) Name() string { return "restore" }
-func (restores) Threads() int { return 1 }
-
 // restorePauses is how many pauses come between two backups: few, because nodes keep little of their logs.
 const restorePauses = 10
 
-func (restores) Run(ctx context.Context, t *Thread) {
-	for {
+// restores backs the cluster up all the time, as an operator's schedule does. What the backups hold is
+// restored after the run, and judged there.
+func restores(ctx context.Context, t *Thread) {
+	for more := t.pause(ctx); more; more = t.pauses(ctx, restorePauses) {
 		t.enterAny(func(door *Door) bool { return door.Node != "" })
 		bounded, cancel := context.WithTimeout(ctx, backupPatience*t.Patience)
 		// What fails is done by the next one, which goes on from the same place.
 		_ = t.Archive.Add(bounded, t.door.SDK)
 		cancel()
-		for range restorePauses {
-			if !t.pause(ctx) {
-				return
-			}
-		}
 	}
 }
 

@@ -10,13 +10,6 @@ import (
 	"tidemark/jepsen/history"
 )
 
-// retentions appends to timelines of which policies keep the newest messages, or those of a day, and reads
-// them from anywhere, also from what is gone.
-type retentions struct{}
-
-func (retentions) Name() string { return "retention" }
-func (retentions) Threads() int { return 3 }
-
 const (
 	keptPrefix = "kept/"
 	// keptMessages is how many the policy keeps.
@@ -39,11 +32,13 @@ func keptOf(timeline string) uint64 {
 	return trimmedTo
 }
 
-func (retentions) Run(ctx context.Context, t *Thread) {
+// retentions appends to timelines of which policies keep the newest messages, or those of a day, and reads
+// them from anywhere, also from what is gone.
+func retentions(ctx context.Context, t *Thread) {
 	ready := false
-	for {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
-		timeline := KeptTimelines()[t.rand.IntN(len(KeptTimelines()))]
+		timeline := t.oneOf(KeptTimelines())
 		switch {
 		case !ready:
 			ready = t.setPolicies(ctx)
@@ -51,9 +46,6 @@ func (retentions) Run(ctx context.Context, t *Thread) {
 			t.appendKept(ctx, timeline)
 		default:
 			t.readKept(ctx, timeline)
-		}
-		if !t.pause(ctx) {
-			return
 		}
 	}
 }
@@ -77,20 +69,5 @@ func (t *Thread) readKept(ctx context.Context, timeline string) {
 }
 
 func (t *Thread) appendKept(ctx context.Context, timeline string) {
-	ctx, cancel := context.WithTimeout(ctx, t.Patience)
-	defer cancel()
-	draft := t.draft(timeline)
-	op := t.process.Begin(history.Operation{
-		Node: t.door.Node, Kind: history.KindKept, Via: history.ViaStream, Timeline: timeline, Keep: keptOf(timeline),
-		Items: []history.Item{itemOf(draft, nil)},
-	})
-	result, err := t.door.SDK.Append(ctx, draft)
-	op.Outcome, op.Error = writeOutcome(err)
-	item := &op.Items[0]
-	item.Outcome, item.Error = op.Outcome, op.Error
-	if err == nil {
-		fill(item, result)
-		t.Board.reached(timeline, item.SeqID)
-	}
-	t.end(op)
+	t.appendAs(ctx, history.Operation{Kind: history.KindKept, Keep: keptOf(timeline)}, t.draft(timeline))
 }

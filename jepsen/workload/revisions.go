@@ -9,26 +9,21 @@ import (
 	"tidemark/jepsen/internal/archived"
 )
 
-// revisions appends to timelines, edits and redacts what stands there, also on what others
-// edit at the same time, reads and tails it from anywhere, and looks at what is unread.
-type revisions struct{}
-
-func (revisions) Name() string { return "revision" }
-func (revisions) Threads() int { return 6 }
-
 // RevisedTimelines are those whose messages are revised, and RevisedInboxes the inboxes that
 // all of them are fanned out to.
 func RevisedTimelines() []string { return []string{"revised/1", "revised/2"} }
 func RevisedInboxes() []string   { return []string{"revised-inbox/1", "revised-inbox/2"} }
 
-func (revisions) Run(ctx context.Context, t *Thread) {
+// revisions appends to timelines, edits and redacts what stands there, also on what others
+// edit at the same time, reads and tails it from anywhere, and looks at what is unread.
+func revisions(ctx context.Context, t *Thread) {
 	if t.number%2 == 0 && t.chance(0.5) {
 		t.tail(ctx, RevisedTimelines(), history.KindRevisedTail, history.KindRevisedTailEnd)
 		return
 	}
-	for {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
-		timeline := RevisedTimelines()[t.rand.IntN(len(RevisedTimelines()))]
+		timeline := t.oneOf(RevisedTimelines())
 		switch n := t.rand.IntN(10); {
 		case n < 4:
 			t.appendRevisable(ctx, timeline)
@@ -37,35 +32,18 @@ func (revisions) Run(ctx context.Context, t *Thread) {
 		default:
 			t.countRevised(ctx, timeline)
 		}
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }
 
 func (t *Thread) appendRevisable(ctx context.Context, timeline string) {
-	ctx, cancel := context.WithTimeout(ctx, t.Patience)
-	defer cancel()
 	draft := t.draft(timeline)
 	draft.Payload = archived.Text(string(draft.ID), draft.Payload)
-	op := t.process.Begin(history.Operation{
-		Node: t.door.Node, Kind: history.KindRevised, Via: history.ViaStream, Timeline: timeline,
-		Inboxes: RevisedInboxes(),
-		Items:   []history.Item{itemOf(draft, nil)},
-	})
 	var inboxes []tidemark.TimelineID
 	for _, inbox := range RevisedInboxes() {
 		inboxes = append(inboxes, tidemark.TimelineID(inbox))
 	}
-	result, err := t.door.SDK.Append(ctx, draft, client.FanOutTo(inboxes...))
-	op.Outcome, op.Error = writeOutcome(err)
-	item := &op.Items[0]
-	item.Outcome, item.Error = op.Outcome, op.Error
-	if err == nil {
-		fill(item, result)
-		t.Board.reached(timeline, item.SeqID)
-	}
-	t.end(op)
+	op := history.Operation{Kind: history.KindRevised, Inboxes: RevisedInboxes()}
+	t.appendAs(ctx, op, draft, client.FanOutTo(inboxes...))
 }
 
 // nearTheEnd returns a SeqID in the last page of a timeline.
@@ -96,22 +74,8 @@ func (t *Thread) reviseOne(ctx context.Context, timeline string, from uint64, re
 }
 
 func (t *Thread) readRevised(ctx context.Context, timeline string, from uint64) *client.Page {
-	ctx, cancel := context.WithTimeout(ctx, t.Patience)
-	defer cancel()
-	op := history.Operation{
-		Node: t.door.Node, Kind: history.KindRevised, Level: t.level(), Timeline: timeline,
-		Start: history.FromSeq, Direction: history.Forward, Limit: maxPage, From: from,
-	}
-	at := t.consistency(&op)
-	begun := t.process.Begin(op)
-	page, err := t.door.SDK.Read(ctx, tidemark.TimelineID(timeline), client.From(tidemark.SeqID(op.From)),
-		client.Limit(maxPage), at)
-	if begun.Outcome, begun.Error = ReadOutcome(err); page != nil {
-		Show(begun, page)
-		t.Board.reached(timeline, begun.HeadLast)
-	}
-	t.end(begun)
-	return page
+	op := history.Operation{Kind: history.KindRevised, Level: t.level(), Timeline: timeline, From: from}
+	return t.readFrom(ctx, op)
 }
 
 func (t *Thread) revise(ctx context.Context, m *client.Message, redact bool) {

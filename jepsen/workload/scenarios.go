@@ -17,16 +17,13 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-// shared is the scenario with this name, which the simulation plays too. It has its own threads, pace and record.
-type shared string
-
-func (s shared) Name() string { return string(s) }
-func (shared) Threads() int   { return 1 }
-
-func (s shared) Run(ctx context.Context, t *Thread) {
-	if t.Stage != nil {
-		t.Stage.Play(ctx, string(s))
-	}
+// shared is the scenario with a name, which the simulation plays too. It has its own threads, pace and record.
+func shared(name string) Workload {
+	return Workload{name, 1, func(ctx context.Context, t *Thread) {
+		if t.Stage != nil {
+			t.Stage.Play(ctx, name)
+		}
+	}}
 }
 
 // SetStage prepares Stage. The doors of a secure cluster must have Unsigned.

@@ -9,18 +9,6 @@ import (
 	"tidemark/jepsen/history"
 )
 
-// syncs are devices that pull what is new in several timelines at once, through another
-// node every time. A device remembers what it has of each timeline, and acknowledges now
-// and then.
-//
-// What one call shows is recorded as one read of each timeline, all at the same time: so
-// everything that holds for pages is checked, and that a timeline which is left out of a
-// complete answer had no news.
-type syncs struct{}
-
-func (syncs) Name() string { return "sync" }
-func (syncs) Threads() int { return 2 }
-
 const (
 	// syncTimelines is how many timelines one call asks for, and syncBytes its budget,
 	// which is often too small for what there is.
@@ -30,7 +18,14 @@ const (
 	syncForget = 0.02
 )
 
-func (syncs) Run(ctx context.Context, t *Thread) {
+// syncs are devices that pull what is new in several timelines at once, through another
+// node every time. A device remembers what it has of each timeline, and acknowledges now
+// and then.
+//
+// What one call shows is recorded as one read of each timeline, all at the same time: so
+// everything that holds for pages is checked, and that a timeline which is left out of a
+// complete answer had no news.
+func syncs(ctx context.Context, t *Thread) {
 	d := &puller{
 		Thread: t, reader: fmt.Sprintf("device/%d", 1+t.rand.IntN(1<<20)),
 		acks: t.Recorder.NewProcess("sync"), places: map[string]*devicePlace{},
@@ -39,12 +34,9 @@ func (syncs) Run(ctx context.Context, t *Thread) {
 		d.names = append(d.names, name)
 		d.places[name] = &devicePlace{process: t.Recorder.NewProcess("sync")}
 	}
-	for {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		d.sync(ctx)
-		if !t.pause(ctx) {
-			return
-		}
 	}
 }
 

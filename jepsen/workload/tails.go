@@ -5,17 +5,12 @@ import (
 	"errors"
 	"time"
 
+	"slices"
+
 	"tidemark"
 	"tidemark/client"
 	"tidemark/jepsen/history"
 )
-
-// tails follows all timelines on one stream, and now and then goes on through another
-// door, behind the last messages that it got.
-type tails struct{}
-
-func (tails) Name() string { return "tail" }
-func (tails) Threads() int { return 2 }
 
 const (
 	// tailLook is how often a tail without events looks around.
@@ -34,50 +29,48 @@ type followed struct {
 	digest tidemark.Digest
 }
 
-func (tails) Run(ctx context.Context, t *Thread) {
+// tails follows all timelines on one stream, and now and then goes on through another
+// door, behind the last messages that it got.
+func tails(ctx context.Context, t *Thread) {
 	t.tail(ctx, t.Board.Timelines(), history.KindTail, history.KindTailEnd)
 }
 
 // tail follows the timelines until the load ends, and records operations of the kinds.
 func (t *Thread) tail(ctx context.Context, timelines []string, kind, end history.Kind) {
-	t.tailBy(ctx, timelines, kind, end, (*tailing).throughDoor)
+	w := t.newTailing("tail", timelines, kind, end)
+	w.roam(ctx, tailStay, w.throughDoor)
+	w.finish(ctx, w.throughDoor)
 }
 
-// way follows the timelines until done says so.
-type way func(w *tailing, ctx context.Context, done func() bool)
-
-// tailBy is tail by any way.
-func (t *Thread) tailBy(ctx context.Context, timelines []string, kind, end history.Kind, through way) {
-	w := &tailing{Thread: t, kind: kind, end: end, through: through, timelines: map[string]*followed{}}
-	for _, name := range timelines {
-		w.timelines[name] = &followed{
-			process: t.Recorder.NewProcess("tail"), digest: tidemark.InitialDigest(tidemark.TimelineID(name)),
-		}
-	}
-	for !t.Stopped() && ctx.Err() == nil {
-		t.enterAny(anyDoor)
-		until := time.Now().Add(tailStay/2 + time.Duration(t.rand.Int64N(int64(tailStay))))
-		w.through(w, ctx, func() bool { return t.Stopped() || time.Now().After(until) || !t.isOpen() })
-	}
-	w.finish(ctx)
-}
-
-// isOpen reports whether the door that the thread went through is still there.
-func (t *Thread) isOpen() bool {
-	for _, door := range t.Doors() {
-		if door == t.door {
-			return true
-		}
-	}
-	return false
-}
-
-// tailing is one thread of the workload.
+// tailing is a thread that follows timelines: by a tail, a gateway or the change feed.
 type tailing struct {
 	*Thread
 	kind, end history.Kind
-	through   way
 	timelines map[string]*followed
+}
+
+func (t *Thread) newTailing(client string, timelines []string, kind, end history.Kind) *tailing {
+	w := &tailing{Thread: t, kind: kind, end: end, timelines: map[string]*followed{}}
+	for _, name := range timelines {
+		w.timelines[name] = &followed{
+			process: t.Recorder.NewProcess(client), digest: tidemark.InitialDigest(tidemark.TimelineID(name)),
+		}
+	}
+	return w
+}
+
+// way follows the timelines until done says so.
+type way func(ctx context.Context, done func() bool)
+
+// roam follows until the load ends. It chooses a door anew after about stay, or when its door was closed.
+func (w *tailing) roam(ctx context.Context, stay time.Duration, through way) {
+	for !w.Stopped() && ctx.Err() == nil {
+		w.enterAny(anyDoor)
+		until := time.Now().Add(stay/2 + time.Duration(w.rand.Int64N(int64(stay))))
+		through(ctx, func() bool {
+			return w.Stopped() || time.Now().After(until) || !slices.Contains(w.Doors(), w.door)
+		})
+	}
 }
 
 // throughDoor is the way through the thread's door.
@@ -126,10 +119,10 @@ func (w *tailing) got(name, node string, messages []client.Message) {
 
 // finish goes on until it has got what is there when the load has ended, and records
 // what was missing then.
-func (w *tailing) finish(ctx context.Context) {
+func (w *tailing) finish(ctx context.Context, through way) {
 	ctx, cancel := context.WithTimeout(ctx, tailEndPatience)
 	defer cancel()
-	w.enterAny(func(d *Door) bool { return d.Node == "" })
+	w.enterAny(isFree)
 	heads := map[string]uint64{}
 	for name := range w.timelines {
 		head, err := w.door.SDK.Timeline(ctx, tidemark.TimelineID(name))
@@ -147,7 +140,7 @@ func (w *tailing) finish(ctx context.Context) {
 		}
 		return true
 	}
-	w.through(w, ctx, complete)
+	through(ctx, complete)
 	for name, last := range heads {
 		f := w.timelines[name]
 		op := f.process.Begin(history.Operation{Node: w.door.Node, Kind: w.end, Timeline: name, From: f.last})

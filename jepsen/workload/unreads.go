@@ -10,19 +10,14 @@ import (
 	"tidemark/jepsen/history"
 )
 
-// unreads are devices of the users that send: they read a part of what comes, clear a
-// history now and then, mark something as unread again, and look at their lists of
-// conversations, whose counts are judged.
-type unreads struct{}
-
-func (unreads) Name() string { return "unread" }
-func (unreads) Threads() int { return 4 }
-
 // devices is how many devices each user has.
 const devices = 2
 
-func (unreads) Run(ctx context.Context, t *Thread) {
-	for {
+// unreads are devices of the users that send: they read a part of what comes, clear a
+// history now and then, mark something as unread again, and look at their lists of
+// conversations, whose counts are judged.
+func unreads(ctx context.Context, t *Thread) {
+	for t.pause(ctx) {
 		t.enterAny(anyDoor)
 		reader := fmt.Sprintf("%s#%d", t.door.Name, 1+t.rand.IntN(devices))
 		switch n := t.rand.IntN(10); {
@@ -32,9 +27,6 @@ func (unreads) Run(ctx context.Context, t *Thread) {
 			t.listByReader(ctx, reader, t.level())
 		default:
 			t.listConversations(ctx, reader, t.level())
-		}
-		if !t.pause(ctx) {
-			return
 		}
 	}
 }

@@ -17,21 +17,41 @@ import (
 )
 
 // Workload is one use of the API.
-type Workload interface {
-	Name() string
+type Workload struct {
+	Name string
 	// Threads is how many logical clients it has.
-	Threads() int
-	// Run is one thread. It begins operations until env.Stopped, and returns when its
+	Threads int
+	// run is one thread. It begins operations until env.Stopped, and returns when its
 	// last one has ended. When ctx ends, operations under way are given up.
-	Run(ctx context.Context, t *Thread)
+	run func(ctx context.Context, t *Thread)
 }
 
 // All are the workloads, in a fixed order.
 func All() []Workload {
-	return []Workload{streams{}, unaries{}, batches{}, reuses{}, races{}, reads{}, syncs{}, tails{}, feeds{}, cursors{},
-		unreads{}, fanouts{}, retentions{}, revisions{},
-		deletions{}, imports{}, attributes{}, explains{}, backups{}, restores{}, audits{},
-		shared(scenario.Removal), shared(scenario.Tags), shared(scenario.Lifetime)}
+	return []Workload{
+		{"stream", 24, streams},
+		{"unary", 8, unaries},
+		{"batch", 4, batches},
+		{"reuse", 4, reuses},
+		{"race", 6, races},
+		{"read", 10, reads},
+		{"sync", 2, syncs},
+		{"tail", 2, tails},
+		{"changes", 2, feeds},
+		{"cursor", 6, cursors},
+		{"unread", 4, unreads},
+		{"fanout", 4, fanouts},
+		{"retention", 3, retentions},
+		{"revision", 6, revisions},
+		{"delete", 3, deletions},
+		{"import", importers, imports},
+		{"update", 2, attributes},
+		{"explain", 1, explains},
+		{"backup", 1, backups},
+		{"restore", 1, restores},
+		{"audit", 1, audits},
+		shared(scenario.Removal), shared(scenario.Tags), shared(scenario.Lifetime),
+	}
 }
 
 // Named returns the workloads with the names, or all for none.
@@ -39,14 +59,14 @@ func Named(names ...string) ([]Workload, error) {
 	if len(names) == 0 {
 		return All(), nil
 	}
-	known := append(All(), probes{}, loads{})
+	known := append(All(), Workload{"probe", 12, probes}, Workload{"load", loadThreads, loads})
 	var chosen []Workload
 	for _, name := range names {
-		i := slices.IndexFunc(known, func(w Workload) bool { return w.Name() == name })
+		i := slices.IndexFunc(known, func(w Workload) bool { return w.Name == name })
 		if i < 0 {
 			var there []string
 			for _, w := range known {
-				there = append(there, w.Name())
+				there = append(there, w.Name)
 			}
 			return nil, fmt.Errorf("there is no workload %q; there are %s", name, strings.Join(there, ", "))
 		}
@@ -178,14 +198,10 @@ func Run(ctx context.Context, env *Environment, workloads []Workload) {
 	var group sync.WaitGroup
 	number := 0
 	for _, w := range workloads {
-		for range w.Threads() {
+		for range w.Threads {
 			t := newThread(env, number)
 			number++
-			group.Go(func() {
-				if t.pause(ctx) {
-					w.Run(ctx, t)
-				}
-			})
+			group.Go(func() { w.run(ctx, t) })
 		}
 	}
 	group.Wait()

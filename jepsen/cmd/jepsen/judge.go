@@ -90,7 +90,7 @@ func listCommand() *cobra.Command {
 			}
 			fmt.Println("workloads")
 			for _, w := range workload.All() {
-				fmt.Printf("  %s\n", w.Name())
+				fmt.Printf("  %s\n", w.Name)
 			}
 		},
 	}
