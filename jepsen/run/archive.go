@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
 	"tidemark/jepsen/internal/archived"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/workload"
 )
@@ -43,10 +43,6 @@ type archive struct {
 
 // openArchive starts the bucket, if the run has one.
 func (r *run) openArchive() (err error) {
-	// That of an earlier run in the folder would be judged again with this run's history.
-	if err := os.Remove(r.path(archived.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
 	if !r.Archive {
 		return nil
 	}
@@ -200,7 +196,7 @@ func (r *run) judgeArchive(h *history.History) (found []checker.Anomaly, counts 
 	if r.Hooks > 0 {
 		record.Chats = append(record.Chats, archived.Chat{Prefix: workload.HookPrefix})
 	}
-	r.troubles.note("not-saved", "archive", record.Save(r.path(archived.File)))
+	r.troubles.note("not-saved", "archive", jsonfile.Write(r.path(archived.File), record))
 	found, counted := archived.Check(record, h)
 	r.Logger.Info("the archive was judged", "counts", counted.String())
 	return found, "; archive: " + counted.String()

@@ -11,6 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"tidemark/jepsen/disk"
+	"tidemark/jepsen/internal/archived"
+	"tidemark/jepsen/internal/hooked"
+	"tidemark/jepsen/internal/participation"
 )
 
 // takeFolder makes the folder of a run and keeps other runs out of it until release is
@@ -36,6 +39,12 @@ func takeFolder(path string) (release func() error, err error) {
 	// Only root can have mounted disks, or can unmount them.
 	if os.Geteuid() == 0 {
 		if err := disk.CleanUp("/"); err != nil {
+			return nil, err
+		}
+	}
+	// The records of an earlier run would be judged again with this run's history.
+	for _, name := range []string{archived.File, hooked.File, participation.File} {
+		if err := os.RemoveAll(filepath.Join(path, name)); err != nil {
 			return nil, err
 		}
 	}

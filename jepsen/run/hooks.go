@@ -6,13 +6,13 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
 
 	"tidemark/jepsen/internal/hooked"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/workload"
 )
@@ -22,10 +22,6 @@ const journalName = "nodes/receiver.jsonl"
 
 // startHooks starts the receiver and the hook servers of the run, and adds their nemeses.
 func (r *run) startHooks() (err error) {
-	// That of an earlier run in the folder would be judged again with this run's history.
-	if err := os.Remove(r.path(hooked.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
 	if r.Hooks == 0 {
 		return nil
 	}
@@ -72,7 +68,7 @@ func (r *run) startHookedChat(ctx context.Context, clients *sync.WaitGroup) erro
 			r.troubles.note("not-recovered", "hooks", err)
 			return
 		}
-		r.troubles.note("not-saved", "hooks", record.Save(r.path(hooked.File)))
+		r.troubles.note("not-saved", "hooks", jsonfile.Write(r.path(hooked.File), record))
 		found, counts := hooked.Check(record)
 		r.troubles.add(found...)
 		r.hookCounts = counts.String()

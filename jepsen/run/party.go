@@ -4,22 +4,17 @@ package run
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"sync"
 
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/workload"
 )
 
 // startParty has the participants of the run chat until the load ends, and then judges what they have received.
 func (r *run) startParty(ctx context.Context, clients *sync.WaitGroup) error {
-	// That of an earlier run in the folder would be judged again with this run's history.
-	if err := os.Remove(r.path(participation.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
 	if r.Participants == 0 {
 		return nil
 	}
@@ -39,7 +34,7 @@ func (r *run) startParty(ctx context.Context, clients *sync.WaitGroup) error {
 			r.troubles.note("not-recovered", "participants", err)
 			return
 		}
-		r.troubles.note("not-saved", "participants", record.Save(r.path(participation.File)))
+		r.troubles.note("not-saved", "participants", jsonfile.Write(r.path(participation.File), record))
 		r.troubles.add(participation.Check(record)...)
 		r.partyRecalled = record.Recalled()
 		counts := record.Counts()

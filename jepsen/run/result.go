@@ -3,7 +3,6 @@
 package run
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +14,7 @@ import (
 	"tidemark/jepsen/checker"
 	"tidemark/jepsen/failover"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/leak"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/report"
@@ -127,7 +127,7 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	for _, n := range r.nemeses {
 		page.Nemeses = append(page.Nemeses, report.Parameter{Name: n.Name(), Value: nemesis.Describe(n)})
 	}
-	err := errors.Join(report.WriteFile(r.path("report.html"), page), result.write(r.path("result.json")))
+	err := errors.Join(report.WriteFile(r.path("report.html"), page), jsonfile.Write(r.path("result.json"), result))
 	if result.Pass && !r.KeepData {
 		err = errors.Join(err, DropData(r.Out))
 	}
@@ -180,14 +180,6 @@ func Judge(h *history.History, found []checker.Anomaly, folder string, porcupine
 	}
 	result.Reason = fmt.Sprintf("%s; first: %s", strings.Join(names, ", "), first.Summary)
 	return result
-}
-
-func (r *Result) write(path string) error {
-	text, err := json.MarshalIndent(r, "", "  ")
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, append(text, '\n'), 0o644)
 }
 
 func (r *run) parameters() []report.Parameter {

@@ -10,6 +10,7 @@ import (
 
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/internal/scenario"
 	"tidemark/jepsen/nemesis"
 )
@@ -35,7 +36,7 @@ func (r *run) finishScenarios(ctx context.Context, members []host.Node) {
 func (r *run) judgeScenarios(h *history.History) string {
 	record := &r.env.Stage.Record
 	// Even an empty one replaces that of an earlier run in the folder.
-	r.troubles.note("not-saved", "scenarios", record.Save(r.path(scenario.File)))
+	r.troubles.note("not-saved", "scenarios", jsonfile.Write(r.path(scenario.File), record))
 	if *record == (scenario.Record{}) {
 		return ""
 	}

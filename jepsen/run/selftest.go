@@ -4,7 +4,6 @@ package run
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"sync"
 
 	"tidemark/jepsen/checker"
+	"tidemark/jepsen/internal/jsonfile"
 )
 
 // SelftestPrefix begins the name of each anomaly that tidemark selftest has found, such as selftest-stale-read.
@@ -47,6 +47,14 @@ func (r *run) startSelftest(ctx context.Context, clients *sync.WaitGroup) error 
 	return nil
 }
 
+type selftestReport struct {
+	Verdict, Summary string
+	Findings         []struct {
+		Kind, Timeline, Node, Detail string
+		Message                      uint64
+	}
+}
+
 // takeVerdict adds the findings of the report in the folder. ended is nil if the exit status was 0. The error is for
 // a run that has not passed, and has no finding.
 func (r *run) takeVerdict(folder string, ended error) error {
@@ -54,18 +62,8 @@ func (r *run) takeVerdict(folder string, ended error) error {
 	if err != nil || len(files) != 1 {
 		return errors.Join(errors.New("it has written no report"), ended)
 	}
-	text, err := os.ReadFile(files[0])
+	report, err := jsonfile.Read[selftestReport](files[0])
 	if err != nil {
-		return err
-	}
-	var report struct {
-		Verdict, Summary string
-		Findings         []struct {
-			Kind, Timeline, Node, Detail string
-			Message                      uint64
-		}
-	}
-	if err := json.Unmarshal(text, &report); err != nil {
 		return err
 	}
 	r.selftestLine = report.Summary

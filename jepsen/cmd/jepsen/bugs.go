@@ -5,7 +5,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"os"
@@ -18,6 +17,7 @@ import (
 
 	"tidemark/internal/planted"
 	"tidemark/jepsen/hunt"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/run"
 	"tidemark/testbed/recipe"
 )
@@ -125,7 +125,7 @@ func search(ctx context.Context, searches []hunt.Search, options run.Options, at
 		fmt.Printf("%s: ok=%v %s, %d runs, %v: %s\n", found.Search, found.OK, found.Checker, found.Runs,
 			found.Took.Round(time.Second), clip(found.Summary))
 		all = append(all, found)
-		if err := writeFound(filepath.Join(options.Out, "bugs.json"), all); err != nil {
+		if err := jsonfile.Write(filepath.Join(options.Out, "bugs.json"), all); err != nil {
 			return err
 		}
 	}
@@ -136,14 +136,6 @@ func search(ctx context.Context, searches []hunt.Search, options run.Options, at
 	}
 	fmt.Printf("jepsen: PASS all %d planted bugs were found\n", countBugs(all))
 	return nil
-}
-
-func writeFound(path string, all []hunt.Found) error {
-	text, err := json.MarshalIndent(all, "", "  ")
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, append(text, '\n'), 0o644)
 }
 
 // tableOf shows what was found, as Markdown.

@@ -4,7 +4,6 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tidemark/jepsen/failover"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/run"
 )
@@ -123,18 +123,14 @@ func publishCommand() *cobra.Command {
 		RunE: func(_ *cobra.Command, args []string) error {
 			figures := failover.Figures{Series: series}
 			for _, folder := range args[:len(args)-1] {
-				text, err := os.ReadFile(filepath.Join(folder, "result.json"))
+				result, err := jsonfile.Read[run.Result](filepath.Join(folder, "result.json"))
 				if err != nil {
 					return err
-				}
-				var result run.Result
-				if err := json.Unmarshal(text, &result); err != nil {
-					return fmt.Errorf("%s: %w", folder, err)
 				}
 				if len(result.Failovers) == 0 {
 					return fmt.Errorf("%s: is not a run of jepsen failover", folder)
 				}
-				addTo(&figures, &result)
+				addTo(&figures, result)
 			}
 			return failover.Publish(args[len(args)-1], figures)
 		},

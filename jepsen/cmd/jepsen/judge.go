@@ -16,6 +16,7 @@ import (
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/internal/archived"
 	"tidemark/jepsen/internal/hooked"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/internal/participation"
 	"tidemark/jepsen/internal/scenario"
 	"tidemark/jepsen/nemesis"
@@ -31,7 +32,8 @@ func judgeCommand() *cobra.Command {
 		Short: "Judge the history of a run again, and write its report anew",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			h, err := history.Read(filepath.Join(args[0], "history.jsonl.gz"))
+			in := func(name string) string { return filepath.Join(args[0], name) }
+			h, err := history.Read(in("history.jsonl.gz"))
 			if err != nil && (h == nil || !errors.Is(err, history.ErrTruncated)) {
 				return err
 			}
@@ -39,31 +41,31 @@ func judgeCommand() *cobra.Command {
 				fmt.Fprintln(os.Stderr, "jepsen:", err)
 			}
 			var found []checker.Anomaly
-			if record, err := participation.Load(filepath.Join(args[0], participation.File)); err == nil {
+			if record, err := jsonfile.Read[participation.Record](in(participation.File)); err == nil {
 				found = participation.Check(record)
 			} else if !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
-			if record, err := hooked.Load(filepath.Join(args[0], hooked.File)); err == nil {
+			if record, err := jsonfile.Read[hooked.Record](in(hooked.File)); err == nil {
 				ofHooks, _ := hooked.Check(record)
 				found = append(found, ofHooks...)
 			} else if !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
-			if record, err := archived.Load(filepath.Join(args[0], archived.File)); err == nil {
+			if record, err := jsonfile.Read[archived.Record](in(archived.File)); err == nil {
 				ofArchive, _ := archived.Check(record, h)
 				found = append(found, ofArchive...)
 			} else if !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
-			if record, err := scenario.Load(filepath.Join(args[0], scenario.File)); err == nil {
+			if record, err := jsonfile.Read[scenario.Record](in(scenario.File)); err == nil {
 				found = append(found, scenario.Check(record, h.Faults).Anomalies...)
 			} else if !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
 			result := run.Judge(h, found, args[0], porcupine)
 			result.Setting = "judged again, from the history alone"
-			if err := report.WriteFile(filepath.Join(args[0], "report.html"), result.Page(h)); err != nil {
+			if err := report.WriteFile(in("report.html"), result.Page(h)); err != nil {
 				return err
 			}
 			return tell(result)

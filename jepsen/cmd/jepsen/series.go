@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"tidemark/jepsen/checker"
+	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/report"
 	"tidemark/jepsen/run"
 )
@@ -211,18 +211,11 @@ func (f *finished) why() string { return strings.TrimPrefix(f.Summary+"; "+f.Rea
 // passedBefore returns the result in a run's folder if it is of the same command and
 // version, and passed. Otherwise it returns nil.
 func passedBefore(o run.Options) *run.Result {
-	text, err := os.ReadFile(filepath.Join(o.Out, "result.json"))
-	if err != nil {
+	result, err := jsonfile.Read[run.Result](filepath.Join(o.Out, "result.json"))
+	if err != nil || !result.Pass || result.Meta.CommandLine != o.CommandLine || result.Meta.Version != o.Version {
 		return nil
 	}
-	var result run.Result
-	if json.Unmarshal(text, &result) != nil || !result.Pass {
-		return nil
-	}
-	if result.Meta.CommandLine != o.CommandLine || result.Meta.Version != o.Version {
-		return nil
-	}
-	return &result
+	return result
 }
 
 // sum adds up what is done, in the order of the jobs.
@@ -253,13 +246,9 @@ func (s *series) sum() summary {
 
 // write writes suite.json and index.html.
 func (s *series) write(sum summary) error {
-	text, err := json.MarshalIndent(sum, "", "  ")
-	if err != nil {
-		return err
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := os.WriteFile(filepath.Join(s.out, "suite.json"), append(text, '\n'), 0o644); err != nil {
+	if err := jsonfile.Write(filepath.Join(s.out, "suite.json"), sum); err != nil {
 		return err
 	}
 	return report.WriteIndex(filepath.Join(s.out, "index.html"), sum.index())

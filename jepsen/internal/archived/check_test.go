@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/jsonfile"
 )
 
 var start = time.Unix(1_800_000_000, 0)
@@ -70,10 +71,10 @@ func (m madeUp) add(second int, op history.Operation) {
 
 func TestACorrectRunPasses(t *testing.T) {
 	m, path := newMadeUp(), filepath.Join(t.TempDir(), File)
-	if err := m.Save(path); err != nil {
+	if err := jsonfile.Write(path, m.Record); err != nil {
 		t.Fatal(err)
 	}
-	loaded, err := Load(path)
+	loaded, err := jsonfile.Read[Record](path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,8 +6,6 @@
 package archived
 
 import (
-	"encoding/json"
-	"os"
 	"time"
 )
 
@@ -69,23 +67,4 @@ type Verification struct {
 	Runs, Gets int
 	// Problems are the objects that the node calls lost or damaged.
 	Problems []string `json:",omitempty"`
-}
-
-// Save writes the record to a file.
-func (r *Record) Save(path string) error {
-	text, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, text, 0o644)
-}
-
-// Load reads what Save has written.
-func Load(path string) (*Record, error) {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	r := &Record{}
-	return r, json.Unmarshal(text, r)
 }

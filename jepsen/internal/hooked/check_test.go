@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/jsonfile"
 )
 
 func at(second float64) time.Time {
@@ -80,10 +81,10 @@ func (r *Record) arrive(second float64, e Event) {
 
 func TestGoodRecordPassesAndIsCounted(t *testing.T) {
 	path := filepath.Join(t.TempDir(), File)
-	if err := good().Save(path); err != nil {
+	if err := jsonfile.Write(path, good()); err != nil {
 		t.Fatal(err)
 	}
-	r, err := Load(path)
+	r, err := jsonfile.Read[Record](path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,9 +6,7 @@
 package hooked
 
 import (
-	"encoding/json"
 	"fmt"
-	"os"
 	"time"
 
 	"tidemark/jepsen/history"
@@ -114,25 +112,6 @@ type Arrival struct {
 
 // File is the name of the record in the folder of a run.
 const File = "hooks.json"
-
-// Save writes the record to a file.
-func (r *Record) Save(path string) error {
-	text, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, text, 0o644)
-}
-
-// Load reads what Save has written.
-func Load(path string) (*Record, error) {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	r := &Record{}
-	return r, json.Unmarshal(text, r)
-}
 
 // Counts say how much a run has given the checker to judge.
 type Counts struct {

@@ -11,6 +11,7 @@ import (
 
 	"tidemark"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/jsonfile"
 )
 
 const (
@@ -292,10 +293,10 @@ func TestBadMarks(t *testing.T) {
 
 func TestSavedRecordIsTheSame(t *testing.T) {
 	path := filepath.Join(t.TempDir(), File)
-	if err := story().Save(path); err != nil {
+	if err := jsonfile.Write(path, story()); err != nil {
 		t.Fatal(err)
 	}
-	if loaded, err := Load(path); err != nil || !reflect.DeepEqual(loaded, story()) {
+	if loaded, err := jsonfile.Read[Record](path); err != nil || !reflect.DeepEqual(loaded, story()) {
 		t.Errorf("loaded %+v, %v", loaded, err)
 	}
 }

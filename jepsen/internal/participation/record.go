@@ -7,10 +7,6 @@
 package participation
 
 import (
-	"compress/gzip"
-	"encoding/json"
-	"errors"
-	"os"
 	"time"
 
 	"tidemark"
@@ -139,28 +135,3 @@ type Delivery struct {
 
 // File is the name of the record in the folder of a run.
 const File = "participants.json.gz"
-
-// Save writes the record to a file.
-func (r *Record) Save(path string) error {
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	packed := gzip.NewWriter(file)
-	return errors.Join(json.NewEncoder(packed).Encode(r), packed.Close(), file.Close())
-}
-
-// Load reads what Save has written.
-func Load(path string) (*Record, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	packed, err := gzip.NewReader(file)
-	if err != nil {
-		return nil, err
-	}
-	r := &Record{}
-	return r, json.NewDecoder(packed).Decode(r)
-}

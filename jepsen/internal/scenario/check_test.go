@@ -10,6 +10,7 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/jepsen/history"
+	"tidemark/jepsen/internal/jsonfile"
 )
 
 func checkers(v Verdict) (names []string) {
@@ -227,10 +228,10 @@ func TestRecordIsJudgedAgainFromItsFile(t *testing.T) {
 	record.Tags = lunch()
 	record.Lifetime = eachSecond(ExpiryLook{To: time.Second, Trimmed: 1})
 	path := filepath.Join(t.TempDir(), File)
-	if err := record.Save(path); err != nil {
+	if err := jsonfile.Write(path, record); err != nil {
 		t.Fatal(err)
 	}
-	if loaded, err := Load(path); err != nil || !reflect.DeepEqual(loaded, record) {
+	if loaded, err := jsonfile.Read[Record](path); err != nil || !reflect.DeepEqual(loaded, record) {
 		t.Errorf("loaded %+v (%v), want %+v", loaded, err, record)
 	}
 }

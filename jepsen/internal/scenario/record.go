@@ -1,12 +1,8 @@
 package scenario
 
 import (
-	"compress/gzip"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
-	"os"
 	"strings"
 	"time"
 
@@ -119,29 +115,4 @@ func firstClockFault(faults []history.Fault) time.Duration {
 		}
 	}
 	return first
-}
-
-// Save writes the record to a file.
-func (r *Record) Save(path string) error {
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	packed := gzip.NewWriter(file)
-	return errors.Join(json.NewEncoder(packed).Encode(r), packed.Close(), file.Close())
-}
-
-// Load reads what Save has written.
-func Load(path string) (*Record, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	packed, err := gzip.NewReader(file)
-	if err != nil {
-		return nil, err
-	}
-	r := &Record{}
-	return r, json.NewDecoder(packed).Decode(r)
 }
