@@ -148,8 +148,8 @@ func TestScreenshot(t *testing.T) {
 	failed.Reason = "lost-append; first: m3 is gone"
 	failed.Verdict.Anomalies = []checker.Anomaly{{Checker: "lost-append", Summary: "m3 is gone", Timeline: "hot/1", Operations: []int64{3, 450, 1000}}}
 	suite := Index{Title: "All mixes", Version: "v1-12-g1234567-dirty", Wanted: 3, Passed: 1, Runs: []IndexRun{
-		{Name: "kill+partition/5", Link: "x/report.html", Pass: true, Nodes: 5, Operations: 1e6, AcknowledgedAppends: 1e6, Took: time.Hour},
-		{Name: "power/3", Link: "y/report.html", Reason: "lost-append; first: " + strings.Repeat("m3 is gone ", 20), Nodes: 3},
+		{Name: "kill+partition/5", Folder: "x", Pass: true, Nodes: 5, Totals: Totals{Operations: 1e6, AcknowledgedAppends: 1e6}, Took: time.Hour},
+		{Name: "power/3", Folder: "y", Reason: "lost-append; first: " + strings.Repeat("m3 is gone ", 20), Nodes: 3},
 	}}
 	pass, fail := color.RGBA{0x1a, 0x7f, 0x4b, 0xff}, color.RGBA{0xb3, 0x26, 0x1e, 0xff}
 	for _, page := range []struct {

@@ -5,35 +5,71 @@ import (
 	"os"
 	"time"
 
+	"strings"
+
 	"tidemark/jepsen/checker"
 	"tidemark/testbed/plot"
 )
 
-// Index is the content of a page about several runs.
+// Index is the content of a page about several runs. As JSON it is suite.json.
 type Index struct {
-	Title, Version string
-	Started        time.Time
+	Title   string    `json:"title"`
+	Version string    `json:"version"`
+	Started time.Time `json:"started"`
 	// Wanted is the number of planned runs. Runs are those that have ended.
-	Wanted, Passed int
-	Runs           []IndexRun
-
-	Operations, AcknowledgedAppends, MessagesReadBack, Faults int
-	// Messages are those of all runs with a verdict.
-	Messages checker.Messages
+	Wanted int        `json:"wanted"`
+	Passed int        `json:"passed"`
+	Runs   []IndexRun `json:"runs"`
+	Totals
 }
 
-// IndexRun is one run. Link is the address of its report.
+// IndexRun is a run that has ended.
 type IndexRun struct {
-	Name, Link, Reason string
-	Pass               bool
-	Nodes              int
-	Seed               uint64
+	Name string `json:"name"`
+	// Folder is relative to that of the index.
+	Folder string   `json:"folder"`
+	Nodes  int      `json:"nodes"`
+	Mix    []string `json:"mix"`
+	Seed   uint64   `json:"seed"`
+	Pass   bool     `json:"pass"`
+	Reason string   `json:"reason"`
 	// Took is 0 for a run from an earlier invocation.
-	Took time.Duration
-	// Silence is the longest time without an append while a majority lived, as text.
-	Silence string
+	Took time.Duration `json:"took_ns,omitempty"`
+	// Failure and Summary are empty for a run without a verdict.
+	Failure Failure `json:"failure,omitempty"`
+	Summary string  `json:"summary,omitempty"`
+	// Earlier says that it was done before, and not again.
+	Earlier bool `json:"earlier,omitempty"`
+	// Silence is the longest time without an append while a majority lived.
+	Silence checker.Silence `json:"silence"`
+	Totals
+}
 
-	Operations, AcknowledgedAppends, Faults int
+// Totals count what one run has done, or all runs with a verdict.
+type Totals struct {
+	Operations          int `json:"operations"`
+	AcknowledgedAppends int `json:"acknowledged_appends"`
+	MessagesReadBack    int `json:"messages_read_back"`
+	// Faults are all attempts of nemeses, and InjectedFaults those that did harm.
+	Faults         int              `json:"faults"`
+	InjectedFaults int              `json:"injected_faults"`
+	Messages       checker.Messages `json:"messages"`
+}
+
+// TotalsOf returns the totals of one run.
+func TotalsOf(v *checker.Verdict) Totals {
+	c := v.Counts
+	return Totals{c.Operations, c.AcknowledgedAppends, c.MessagesReadBack, c.Faults, c.InjectedFaults, v.Messages}
+}
+
+// Add adds the totals of another run.
+func (t *Totals) Add(other Totals) {
+	t.Operations += other.Operations
+	t.AcknowledgedAppends += other.AcknowledgedAppends
+	t.MessagesReadBack += other.MessagesReadBack
+	t.Faults += other.Faults
+	t.InjectedFaults += other.InjectedFaults
+	t.Messages.Add(other.Messages)
 }
 
 // WriteIndex writes the page. An existing file is replaced.
@@ -67,3 +103,6 @@ func (r IndexRun) Duration() string {
 	}
 	return plot.Seconds(r.Took)
 }
+
+// Why returns the summary, if there is one, and the reason.
+func (r IndexRun) Why() string { return strings.TrimPrefix(r.Summary+"; "+r.Reason, "; ") }

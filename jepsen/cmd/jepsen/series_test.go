@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"tidemark/jepsen/report"
 	"tidemark/jepsen/run"
 )
 
@@ -62,13 +63,13 @@ func TestASeriesGoesOnWhereItFailed(t *testing.T) {
 	if sum.Passed != 3 || len(sum.Runs) != 5 || sum.Operations != 40 || sum.AcknowledgedAppends != 28 || performed.Load() != 5 {
 		t.Errorf("%d performed, and the sum is %+v", performed.Load(), sum)
 	}
-	if index := sum.index(); sum.Faults != 12 || index.Faults != 8 || index.Messages.Acknowledged != 24 {
-		t.Errorf("%d faults were tried, and the index is %+v", sum.Faults, index)
+	if sum.Faults != 12 || sum.InjectedFaults != 8 || sum.Messages.Acknowledged != 24 {
+		t.Errorf("the totals are %+v", sum.Totals)
 	}
 	if sum.Runs[1].Name != "b" || sum.Runs[1].Pass || !strings.Contains(sum.Runs[3].Reason, "no verdict: could not form") {
 		t.Errorf("runs are %+v", sum.Runs)
 	}
-	if err := sum.verdict("all"); !errors.Is(err, errFail) {
+	if err := tellAll(sum, "all"); !errors.Is(err, errFail) {
 		t.Errorf("the verdict is %v", err)
 	}
 
@@ -79,7 +80,7 @@ func TestASeriesGoesOnWhereItFailed(t *testing.T) {
 	if performed.Load() != 2 || sum.Passed != 5 || sum.AcknowledgedAppends != 35 || !sum.Runs[0].Earlier || sum.Runs[1].Earlier {
 		t.Errorf("the second time %d were performed, and the sum is %+v", performed.Load(), sum)
 	}
-	var written summary
+	var written report.Index
 	if text, err := os.ReadFile(filepath.Join(out, "suite.json")); err != nil || json.Unmarshal(text, &written) != nil || written.Passed != 5 {
 		t.Errorf("suite.json holds %+v (%v)", written, err)
 	}
@@ -87,7 +88,7 @@ func TestASeriesGoesOnWhereItFailed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"<h1>PASS</h1>", `href="a/report.html"`, `href="e/report.html"`, "5 of 5"} {
+	for _, want := range []string{"<h1>PASS</h1>", `href="a/report.html"`, `href="e/report.html"`, "5 of 5", "faults injected</dt><dd>10<"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("index.html lacks %q", want)
 		}
@@ -117,7 +118,7 @@ func TestARepetitionEndsAtTheFirstFailure(t *testing.T) {
 	if err != nil || performed.Load() != 2 || sum.Passed == sum.Wanted {
 		t.Errorf("%d were done, %d of %d passed (%v)", performed.Load(), sum.Passed, sum.Wanted, err)
 	}
-	if err := sum.verdict("all"); !errors.Is(err, errFail) {
+	if err := tellAll(sum, "all"); !errors.Is(err, errFail) {
 		t.Errorf("the verdict is %v", err)
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"slices"
+
 	"tidemark/jepsen/run"
 )
 
@@ -54,7 +56,7 @@ and suite.json, and a folder for each run.`,
 				return err
 			}
 			fmt.Printf("index: %s\n", filepath.Join(options.Out, "index.html"))
-			return sum.verdict(fmt.Sprintf("all %d mixes", sum.Wanted))
+			return tellAll(sum, fmt.Sprintf("all %d mixes", sum.Wanted))
 		},
 	}
 	flagsOf(cmd.Flags(), &options)
@@ -99,7 +101,7 @@ func repeat(cmd *cobra.Command, options run.Options, times int) error {
 		return err
 	}
 	fmt.Printf("index: %s\n", filepath.Join(options.Out, "index.html"))
-	return sum.verdict(fmt.Sprintf("%s: %d of %d passed", mix, sum.Passed, sum.Wanted))
+	return tellAll(sum, fmt.Sprintf("%s: %d of %d passed", mix, sum.Passed, sum.Wanted))
 }
 
 // changed are the flags that were given, but those with the names, as a command line
@@ -107,10 +109,8 @@ func repeat(cmd *cobra.Command, options run.Options, times int) error {
 func changed(flags *pflag.FlagSet, but ...string) string {
 	var b strings.Builder
 	flags.Visit(func(f *pflag.Flag) {
-		for _, name := range but {
-			if f.Name == name {
-				return
-			}
+		if slices.Contains(but, f.Name) {
+			return
 		}
 		value := f.Value.String()
 		if list, ok := f.Value.(pflag.SliceValue); ok {
