@@ -118,7 +118,6 @@ func (h *Host) describe() (*node, error) {
 		host:   h,
 		id:     NodeID(fmt.Sprintf("%s%d", cmp.Or(h.options.Prefix, "n"), h.added)),
 		binary: h.options.Binary,
-		args:   h.options.Args,
 	}
 	n.dir = filepath.Join(h.options.Dir, string(n.id))
 	n.dataDir = filepath.Join(n.dir, "data")

@@ -124,10 +124,8 @@ type Node interface {
 	// Options.Binary.
 	Outdated() bool
 	Upgrade()
-	// SetBinary, SetArgs and SetEnv change the next Start: the program, the arguments after those
-	// that every node gets, and NAME=VALUE pairs added to the environment.
+	// SetBinary and SetEnv change the next Start: the program, and NAME=VALUE pairs added to the environment.
 	SetBinary(path string)
-	SetArgs(args ...string)
 	SetEnv(env ...string)
 	// SetJoinArgs changes the arguments by which the node finds the others when it has no data.
 	SetJoinArgs(args ...string)

@@ -33,7 +33,6 @@ type node struct {
 	// mu guards the fields below.
 	mu     sync.Mutex
 	binary string
-	args   []string
 	env    []string
 	// processes has one for each start.
 	processes []*process
@@ -86,12 +85,6 @@ func (n *node) Outdated() bool {
 }
 
 func (n *node) Upgrade() { n.SetBinary(n.host.options.Binary) }
-
-func (n *node) SetArgs(args ...string) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.args = slices.Clone(args)
-}
 
 func (n *node) SetEnv(env ...string) {
 	n.mu.Lock()

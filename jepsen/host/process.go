@@ -94,7 +94,7 @@ func (n *node) commandLine() []string {
 		"--raft-listen", a.raftListen, "--raft-advertise", a.raftAdvertise,
 		"--http-listen", a.http,
 	}
-	return append(append(args, n.found...), n.args...)
+	return slices.Concat(args, n.found, n.host.options.Args)
 }
 
 // last returns the process of the last start, or nil. The caller holds mu.

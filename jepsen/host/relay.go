@@ -9,9 +9,6 @@ import (
 	"time"
 )
 
-// relayChunk is the most that a relay reads at once, and relayChunks how many chunks wait in one
-// direction of a connection. Together they bound the data in transit, like the window of a long
-// link.
 const (
 	// relayChunk is the most that a relay reads at once, and relayChunks how many of
 	// them wait in one direction of a connection. Together they bound what is on the

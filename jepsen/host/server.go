@@ -35,17 +35,13 @@ type Server struct {
 	failures error
 }
 
-// Gateway is a gateway. Devices reach it without TLS. As an admin, it has every right that it could wrongly pass on.
-type Gateway struct {
-	Name string
-	// Address is the HOST:PORT for devices. Only Host.Dial reaches it.
-	Address string
-	*Server
-}
+// Address returns the HOST:PORT for the devices of a gateway. Only Host.Dial reaches it.
+func (s *Server) Address() string { return s.at.advertise }
 
-// StartGateway starts a gateway, and returns without waiting for it.
-func (h *Host) StartGateway(name string) (*Gateway, error) {
-	s, err := h.startServer(name, func(at addresses) []string {
+// StartGateway starts a gateway, and returns without waiting for it. Devices reach it without TLS. As an admin, it has
+// every right that it could wrongly pass on.
+func (h *Host) StartGateway(name string) (*Server, error) {
+	return h.startServer(name, func(at addresses) []string {
 		return []string{
 			h.options.Binary, "gateway", "--endpoints", strings.Join(h.Endpoints(), ","),
 			"--device-listen", at.listen, "--admin-listen", at.http, "--drain-time", "1s", "--insecure",
@@ -53,10 +49,6 @@ func (h *Host) StartGateway(name string) (*Gateway, error) {
 			"--timeout", "10m",
 		}
 	})
-	if err != nil {
-		return nil, err
-	}
-	return &Gateway{Name: name, Address: s.at.advertise, Server: s}, nil
 }
 
 // StartHookServer starts a hook server with the flags, and returns without waiting for it.

@@ -9,30 +9,29 @@ import (
 )
 
 // alones end all nodes and start one of them, which no leader can then tell what is committed.
-func alones() []named {
+func alones() []Nemesis {
 	const after = "; one node starts again at once, the others when healed"
-	return []named{
+	return []Nemesis{
 		{
-			name: "kill-alone", lane: Processes, what: "SIGKILL of all" + after,
-			inject: func(_ context.Context, w *World) (Harm, error) {
+			Name: "kill-alone", Lane: Processes, What: "SIGKILL of all" + after,
+			Inject: func(_ context.Context, w *World) (Harm, error) {
 				return backAlone(w, func(w *World, nodes []host.Node) (string, error) {
 					return "SIGKILL", w.Cluster.Kill(ids(nodes)...)
 				})
 			},
 		},
 		{
-			name: "power-alone", lane: Processes, needs: []host.Feature{host.FeatureDisk},
-			what:   "power failure of all" + after,
-			inject: func(_ context.Context, w *World) (Harm, error) { return backAlone(w, cutPower) },
+			Name: "power-alone", Lane: Processes, Needs: []host.Feature{host.FeatureDisk},
+			What:   "power failure of all" + after,
+			Inject: func(_ context.Context, w *World) (Harm, error) { return backAlone(w, cutPower) },
 		},
 	}
 }
 
 func backAlone(w *World, end func(*World, []host.Node) (detail string, err error)) (Harm, error) {
 	nodes := shuffled(w.Cluster.Nodes(), w.Rand)
-	harm := Harm{Target: names(nodes), Whole: without(w, ids(nodes)...), Heal: func() error { return startAll(nodes) }}
 	detail, err := end(w, nodes)
-	harm.Detail = detail + "; " + names(nodes[:1]) + " is back alone"
+	harm := down(w, detail+"; "+names(nodes[:1])+" is back alone", nodes...)
 	if err != nil {
 		return harm, err
 	}

@@ -17,10 +17,10 @@ import (
 const Backlog = "backlog"
 
 // backlogs has a lane of its own, so that members change and processes end during a backlog.
-func backlogs() []named {
-	return []named{{
-		name: Backlog, lane: Stores, needs: []host.Feature{host.FeatureDisk}, inject: slowStore,
-		what: "the store of one node flushes so slowly that entries wait to be applied; its log is as fast as ever",
+func backlogs() []Nemesis {
+	return []Nemesis{{
+		Name: Backlog, Lane: Stores, Needs: []host.Feature{host.FeatureDisk}, Inject: slowStore,
+		What: "the store of one node flushes so slowly that entries wait to be applied; its log is as fast as ever",
 	}}
 }
 

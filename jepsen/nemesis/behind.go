@@ -18,13 +18,13 @@ import (
 	"tidemark/jepsen/host"
 )
 
-func installs() []named {
+func installs() []Nemesis {
 	narrow := []host.Feature{host.FeatureCut, host.FeatureBandwidth}
-	return []named{
+	return []Nemesis{
 		{
-			name: "install", lane: Processes,
-			what:   "one node is away until it needs a snapshot, and is killed again and again while it is sent one",
-			inject: install,
+			Name: "install", Lane: Processes,
+			What:   "one node is away until it needs a snapshot, and is killed again and again while it is sent one",
+			Inject: install,
 		},
 		absence{
 			name: "install-cut", needs: narrow, how: "cut off", slow: true,
@@ -56,8 +56,8 @@ type absence struct {
 	leave, comeIn func(*World, host.Node) error
 }
 
-func (a absence) nemesis(what string) named {
-	return named{name: a.name, lane: Processes, needs: a.needs, what: what, inject: a.inject}
+func (a absence) nemesis(what string) Nemesis {
+	return Nemesis{Name: a.name, Lane: Processes, Needs: a.needs, What: what, Inject: onLeader(a.inject)}
 }
 
 const (
@@ -80,11 +80,7 @@ const (
 	watchPoll = 250 * time.Millisecond
 )
 
-func (a absence) inject(ctx context.Context, w *World) (Harm, error) {
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
+func (a absence) inject(ctx context.Context, w *World, leader host.Node) (Harm, error) {
 	victim := anyBut(w, leader)
 	harm := Harm{Target: string(victim.ID()), Detail: a.how, Heal: func() error {
 		err := w.Cluster.Heal()

@@ -38,5 +38,5 @@ func ofBucket(b *buckettest.Faulty, name, what string, fault buckettest.Fault, k
 		b.Set(fault, kinds...)
 		return Harm{Target: "bucket", Detail: what, Heal: heal, Whole: without(w)}, nil
 	}
-	return named{name: name, lane: Buckets, what: what, inject: inject}
+	return Nemesis{Name: name, Lane: Buckets, What: what, Inject: inject}
 }

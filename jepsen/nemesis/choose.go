@@ -112,3 +112,31 @@ func pollUntil(ctx context.Context, poll, patience time.Duration, condition func
 	}
 	return true
 }
+
+// onLeader returns an injector that harms the node that leads at that moment. It fails if none does.
+func onLeader(harm func(ctx context.Context, w *World, leader host.Node) (Harm, error)) injector {
+	return func(ctx context.Context, w *World) (Harm, error) {
+		leader, ok := w.Cluster.Leader(ctx)
+		if !ok {
+			return Harm{}, errNoLeader
+		}
+		return harm(ctx, w, leader)
+	}
+}
+
+// onChosen returns an injector that harms the nodes that a chooser picks.
+func onChosen(c chooser, harm func(w *World, nodes []host.Node) (Harm, error)) injector {
+	return func(ctx context.Context, w *World) (Harm, error) {
+		nodes, err := c.pick(ctx, w)
+		if err != nil {
+			return Harm{}, err
+		}
+		return harm(w, nodes)
+	}
+}
+
+// down is the harm of nodes that stop working. Healing starts or resumes them.
+func down(w *World, detail string, nodes ...host.Node) Harm {
+	heal := func() error { return startAll(nodes) }
+	return Harm{Target: names(nodes), Detail: detail, Whole: without(w, ids(nodes)...), Heal: heal}
+}

@@ -15,26 +15,26 @@ import (
 	"tidemark/jepsen/host"
 )
 
-func clocks() []named {
+func clocks() []Nemesis {
 	needs := []host.Feature{host.FeatureClock}
-	var all []named
+	var all []Nemesis
 	for _, c := range choosers() {
-		all = append(all, named{name: "clock-" + c.who, lane: Clocks, needs: needs,
-			what: "the clock of " + c.who +
+		all = append(all, Nemesis{Name: "clock-" + c.who, Lane: Clocks, Needs: needs,
+			What: "the clock of " + c.who +
 				" steps by milliseconds to hours, each by its own; stepped back when healed",
-			inject: func(ctx context.Context, w *World) (Harm, error) { return stepClocks(ctx, w, c, step) }})
+			Inject: stepClocks(c, step)})
 		if c.who == "leader" {
-			all = append(all, named{name: "clock-days", lane: Clocks, needs: needs,
-				what:   "the clock of leader steps by ten days, ahead or behind; stepped back when healed",
-				inject: func(ctx context.Context, w *World) (Harm, error) { return stepClocks(ctx, w, c, tenDays) }})
+			all = append(all, Nemesis{Name: "clock-days", Lane: Clocks, Needs: needs,
+				What:   "the clock of leader steps by ten days, ahead or behind; stepped back when healed",
+				Inject: stepClocks(c, tenDays)})
 		}
 	}
-	return append(all, named{name: "clock-days-next", lane: Clocks, needs: needs,
-		what: "the clock of a follower steps by ten days, ahead or behind, and it is made the leader; stepped back " +
+	return append(all, Nemesis{Name: "clock-days-next", Lane: Clocks, Needs: needs,
+		What: "the clock of a follower steps by ten days, ahead or behind, and it is made the leader; stepped back " +
 			"when healed",
-		inject: stepNext,
-	}, named{name: "clock-strobe", lane: Clocks, needs: needs,
-		what: "the clocks of all step forth and back, over and over", inject: strobeClocks})
+		Inject: onLeader(stepNext),
+	}, Nemesis{Name: "clock-strobe", Lane: Clocks, Needs: needs,
+		What: "the clocks of all step forth and back, over and over", Inject: strobeClocks})
 }
 
 // The smallest and the largest step of a clock.
@@ -59,32 +59,26 @@ func tenDays(w *World) time.Duration {
 	return time.Duration(1-2*w.Rand.IntN(2)) * 10 * 24 * time.Hour
 }
 
-func stepClocks(ctx context.Context, w *World, c chooser, step func(*World) time.Duration) (Harm, error) {
-	nodes, err := c.pick(ctx, w)
-	if err != nil {
-		return Harm{}, err
-	}
-	harm := Harm{Target: names(nodes), Whole: without(w), Heal: func() error { return setClocks(nodes, 0) }}
-	var steps []string
-	for _, n := range nodes {
-		offset := step(w)
-		if err := n.SetClock(offset); err != nil {
-			return harm, err
+func stepClocks(c chooser, step func(*World) time.Duration) injector {
+	return onChosen(c, func(w *World, nodes []host.Node) (Harm, error) {
+		harm := Harm{Target: names(nodes), Whole: without(w), Heal: func() error { return setClocks(nodes, 0) }}
+		var steps []string
+		for _, n := range nodes {
+			offset := step(w)
+			if err := n.SetClock(offset); err != nil {
+				return harm, err
+			}
+			steps = append(steps, fmt.Sprintf("%s by %v", n.ID(), offset))
 		}
-		steps = append(steps, fmt.Sprintf("%s by %v", n.ID(), offset))
-	}
-	harm.Detail = strings.Join(steps, ", ")
-	return harm, nil
+		harm.Detail = strings.Join(steps, ", ")
+		return harm, nil
+	})
 }
 
 // stepNext hands leadership to a node whose clock it has stepped.
-func stepNext(ctx context.Context, w *World) (Harm, error) {
+func stepNext(ctx context.Context, w *World, leader host.Node) (Harm, error) {
 	ctx, cancel := context.WithTimeout(ctx, operatorTimeout)
 	defer cancel()
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
 	next := shuffled(slices.DeleteFunc(w.Cluster.Nodes(), func(n host.Node) bool { return n.ID() == leader.ID() }),
 		w.Rand)[:1]
 	offset := tenDays(w)

@@ -16,16 +16,16 @@ import (
 	"tidemark/jepsen/host"
 )
 
-func corruption() []named {
-	return []named{
-		{name: "disk-corrupt", lane: Processes, needs: []host.Feature{host.FeatureDisk},
-			what: "on the disks of a minority a bit is flipped, or a file is cut short or rolled back to " +
+func corruption() []Nemesis {
+	return []Nemesis{
+		{Name: "disk-corrupt", Lane: Processes, Needs: []host.Feature{host.FeatureDisk},
+			What: "on the disks of a minority a bit is flipped, or a file is cut short or rolled back to " +
 				"what it was; " +
 				"a node that refuses its data, or whose check finds damage, is rebuilt from the others when healed",
-			inject: corrupt(kindsOfFiles)},
-		{name: "log-corrupt", lane: Processes, needs: []host.Feature{host.FeatureDisk},
-			what:   "disk-corrupt, but always with a bit in the Raft log",
-			inject: corrupt(bitsOfTheLog)},
+			Inject: corrupt(kindsOfFiles)},
+		{Name: "log-corrupt", Lane: Processes, Needs: []host.Feature{host.FeatureDisk},
+			What:   "disk-corrupt, but always with a bit in the Raft log",
+			Inject: corrupt(bitsOfTheLog)},
 	}
 }
 
@@ -79,7 +79,7 @@ var kindsOfFiles = []kindOfFile{
 var bitsOfTheLog = []kindOfFile{{"**/raft/log.wal/*.wal", []damage{flippedData}}}
 
 // corrupt damages one file of each node of a minority.
-func corrupt(kinds []kindOfFile) func(context.Context, *World) (Harm, error) {
+func corrupt(kinds []kindOfFile) injector {
 	return func(ctx context.Context, w *World) (Harm, error) { return corruptMinority(ctx, w, kinds) }
 }
 

@@ -12,14 +12,14 @@ import (
 	"tidemark/jepsen/host"
 )
 
-func disks() []named {
+func disks() []Nemesis {
 	needs := []host.Feature{host.FeatureDisk}
-	var all []named
+	var all []Nemesis
 	for _, c := range choosers() {
-		all = append(all, named{name: "power-" + c.who, lane: Processes, needs: needs,
-			what: "power failure of " + c.who +
+		all = append(all, Nemesis{Name: "power-" + c.who, Lane: Processes, Needs: needs,
+			What: "power failure of " + c.who +
 				": SIGKILL, and what was not fsynced survives or not, sector by sector; started again when healed",
-			inject: func(ctx context.Context, w *World) (Harm, error) { return powerFailure(ctx, w, c) }})
+			Inject: onChosen(c, powerFailure)})
 	}
 	return append(all,
 		diskFault("disk-full", "the disk of one node is nearly full", func(_ *World, c disk.Control) (string, error) {
@@ -35,12 +35,12 @@ func disks() []named {
 			_, err := c.Stall(disk.Rule{Ops: disk.OpsSync}, 0)
 			return "fsync hangs", err
 		}),
-		named{name: "disk-failing", lane: Processes, needs: needs,
-			what: "disk calls of one node fail: of any file, or of its store during a flush", inject: failCalls},
-		named{name: eioPower, lane: Processes, needs: needs,
-			what: "from one fsync of the log on, all of one node fail; it ends, is started again, serves, and then " +
+		Nemesis{Name: "disk-failing", Lane: Processes, Needs: needs,
+			What: "disk calls of one node fail: of any file, or of its store during a flush", Inject: failCalls},
+		Nemesis{Name: eioPower, Lane: Processes, Needs: needs,
+			What: "from one fsync of the log on, all of one node fail; it ends, is started again, serves, and then " +
 				"loses power",
-			inject: failThenPower},
+			Inject: failThenPower},
 	)
 }
 
@@ -71,9 +71,9 @@ func MayEnd(name string, status int) (may, once bool) {
 }
 
 // diskFault does something to the disk of one node, which is healed and started again.
-func diskFault(name, what string, do func(*World, disk.Control) (string, error)) named {
-	return named{name: name, lane: Processes, needs: []host.Feature{host.FeatureDisk}, what: what,
-		inject: func(_ context.Context, w *World) (Harm, error) {
+func diskFault(name, what string, do func(*World, disk.Control) (string, error)) Nemesis {
+	return Nemesis{Name: name, Lane: Processes, Needs: []host.Feature{host.FeatureDisk}, What: what,
+		Inject: func(_ context.Context, w *World) (Harm, error) {
 			nodes := shuffled(w.Cluster.Nodes(), w.Rand)[:1]
 			control, err := controlOf(nodes[0])
 			if err != nil {
@@ -107,14 +107,9 @@ func controlOf(n host.Node) (disk.Control, error) {
 	return control, nil
 }
 
-func powerFailure(ctx context.Context, w *World, c chooser) (Harm, error) {
-	nodes, err := c.pick(ctx, w)
-	if err != nil {
-		return Harm{}, err
-	}
-	harm := Harm{Target: names(nodes), Whole: without(w, ids(nodes)...), Heal: func() error { return startAll(nodes) }}
-	harm.Detail, err = cutPower(w, nodes)
-	return harm, err
+func powerFailure(w *World, nodes []host.Node) (Harm, error) {
+	detail, err := cutPower(w, nodes)
+	return down(w, detail, nodes...), err
 }
 
 // cutPower kills the nodes at once and takes what they had not synced.

@@ -27,7 +27,7 @@ const (
 // happens at the end of a segment of the log.
 func WantSmallSegments(names []string) bool {
 	chosen, err := Choose(names, func(host.Feature) bool { return true })
-	return err == nil && slices.ContainsFunc(chosen, func(n Nemesis) bool { return n.Name() == eioPower })
+	return err == nil && slices.ContainsFunc(chosen, func(n Nemesis) bool { return n.Name == eioPower })
 }
 
 // failThenPower is what brings out entries of the log that a process found in the page

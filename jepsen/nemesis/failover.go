@@ -19,30 +19,30 @@ import (
 func Failovers() []Nemesis {
 	var all []Nemesis
 	for _, n := range All() {
-		if n.Name() == "kill-leader" || n.Name() == "pause-leader" {
+		if n.Name == "kill-leader" || n.Name == "pause-leader" {
 			all = append(all, n)
 		}
 	}
 	return append(all,
-		named{name: "disk-hang-leader", lane: Processes, needs: []host.Feature{host.FeatureDisk},
-			what: "fsync of the leader does not return", inject: hangLeader},
-		named{name: "mute-leader", lane: Links, needs: []host.Feature{host.FeatureCut},
-			what:   "the leader is not heard by the others, and hears them",
-			inject: cutLeaderOneWay(func(leader, other host.NodeID) (from, to host.NodeID) { return leader, other })},
-		named{name: "deaf-leader", lane: Links, needs: []host.Feature{host.FeatureCut},
-			what:   "the leader hears none of the others, and is heard by them",
-			inject: cutLeaderOneWay(func(leader, other host.NodeID) (from, to host.NodeID) { return other, leader })},
-		named{name: "vanish-leader", lane: Processes, needs: []host.Feature{host.FeatureCut},
-			what: "the machine of the leader is gone: nothing gets through to it or from it, not even the end of " +
+		Nemesis{Name: "disk-hang-leader", Lane: Processes, Needs: []host.Feature{host.FeatureDisk},
+			What: "fsync of the leader does not return", Inject: onLeader(hangLeader)},
+		Nemesis{Name: "mute-leader", Lane: Links, Needs: []host.Feature{host.FeatureCut},
+			What:   "the leader is not heard by the others, and hears them",
+			Inject: cutLeaderOneWay(func(leader, other host.NodeID) (from, to host.NodeID) { return leader, other })},
+		Nemesis{Name: "deaf-leader", Lane: Links, Needs: []host.Feature{host.FeatureCut},
+			What:   "the leader hears none of the others, and is heard by them",
+			Inject: cutLeaderOneWay(func(leader, other host.NodeID) (from, to host.NodeID) { return other, leader })},
+		Nemesis{Name: "vanish-leader", Lane: Processes, Needs: []host.Feature{host.FeatureCut},
+			What: "the machine of the leader is gone: nothing gets through to it or from it, not even the end of " +
 				"its connections",
-			inject: vanishLeader},
-		named{
-			name: "transfer-leader", lane: Leaders, what: "leadership is handed to another node",
-			inject: transferLeader,
+			Inject: onLeader(vanishLeader)},
+		Nemesis{
+			Name: "transfer-leader", Lane: Leaders, What: "leadership is handed to another node",
+			Inject: onLeader(transferLeader),
 		},
-		named{
-			name: "stop-leader", lane: Processes, what: "SIGTERM of the leader; started again when healed",
-			inject: stopLeader,
+		Nemesis{
+			Name: "stop-leader", Lane: Processes, What: "SIGTERM of the leader; started again when healed",
+			Inject: onLeader(stopLeader),
 		},
 	)
 }
@@ -52,12 +52,12 @@ func Failovers() []Nemesis {
 func ChooseFailovers(names []string, supports func(host.Feature) bool) ([]Nemesis, error) {
 	var chosen []Nemesis
 	for _, name := range names {
-		i := slices.IndexFunc(Failovers(), func(n Nemesis) bool { return n.Name() == name })
+		i := slices.IndexFunc(Failovers(), func(n Nemesis) bool { return n.Name == name })
 		if i < 0 {
 			return nil, fmt.Errorf("there is no failover %q; there are %s", name, strings.Join(FailoverNames(), ", "))
 		}
 		n := Failovers()[i]
-		for _, feature := range n.Needs() {
+		for _, feature := range n.Needs {
 			if !supports(feature) {
 				return nil, fmt.Errorf("failover %q needs %s, which this host cannot do", name, feature)
 			}
@@ -71,7 +71,7 @@ func ChooseFailovers(names []string, supports func(host.Feature) bool) ([]Nemesi
 // can be harmed.
 func FailoverHarmsDisk(name string) bool {
 	return slices.ContainsFunc(Failovers(), func(n Nemesis) bool {
-		return n.Name() == name && slices.Contains(n.Needs(), host.FeatureDisk)
+		return n.Name == name && slices.Contains(n.Needs, host.FeatureDisk)
 	})
 }
 
@@ -79,16 +79,12 @@ func FailoverHarmsDisk(name string) bool {
 func FailoverNames() []string {
 	var names []string
 	for _, n := range Failovers() {
-		names = append(names, n.Name())
+		names = append(names, n.Name)
 	}
 	return names
 }
 
-func hangLeader(ctx context.Context, w *World) (Harm, error) {
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
+func hangLeader(_ context.Context, w *World, leader host.Node) (Harm, error) {
 	control, err := controlOf(leader)
 	if err != nil {
 		return Harm{}, err
@@ -101,14 +97,8 @@ func hangLeader(ctx context.Context, w *World) (Harm, error) {
 }
 
 // cutLeaderOneWay cuts one direction of each of the leader's links.
-func cutLeaderOneWay(
-	direction func(leader, other host.NodeID) (from, to host.NodeID),
-) func(context.Context, *World) (Harm, error) {
-	return func(ctx context.Context, w *World) (Harm, error) {
-		leader, ok := w.Cluster.Leader(ctx)
-		if !ok {
-			return Harm{}, errNoLeader
-		}
+func cutLeaderOneWay(direction func(leader, other host.NodeID) (from, to host.NodeID)) injector {
+	return onLeader(func(_ context.Context, w *World, leader host.Node) (Harm, error) {
 		var errs []error
 		for _, n := range w.Cluster.Nodes() {
 			if n.ID() != leader.ID() {
@@ -120,17 +110,13 @@ func cutLeaderOneWay(
 			Target: string(leader.ID()), Detail: "cut off in one direction", Whole: without(w, leader.ID()),
 			Heal: w.Cluster.Heal,
 		}, errors.Join(errs...)
-	}
+	})
 }
 
 // vanishLeader cuts the leader off from nodes and clients in both directions, and kills
 // it then: what its kernel sends for the dead process arrives nowhere, and what is sent
 // to it is not answered. Only time tells that it is gone.
-func vanishLeader(ctx context.Context, w *World) (Harm, error) {
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
+func vanishLeader(_ context.Context, w *World, leader host.Node) (Harm, error) {
 	errs := []error{w.Cluster.Cut(leader.ID(), host.Clients, false)}
 	for _, n := range w.Cluster.Nodes() {
 		if n.ID() != leader.ID() {
@@ -145,13 +131,9 @@ func vanishLeader(ctx context.Context, w *World) (Harm, error) {
 }
 
 // transferLeader hands leadership over as an operator does.
-func transferLeader(ctx context.Context, w *World) (Harm, error) {
+func transferLeader(ctx context.Context, w *World, leader host.Node) (Harm, error) {
 	ctx, cancel := context.WithTimeout(ctx, operatorTimeout)
 	defer cancel()
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
 	next, err := w.Operator.Cluster().TransferLeadership(ctx, "")
 	if err != nil {
 		return Harm{}, err
@@ -163,15 +145,8 @@ func transferLeader(ctx context.Context, w *World) (Harm, error) {
 }
 
 // stopLeader stops the leader in order, as an operator or a supervisor does.
-func stopLeader(ctx context.Context, w *World) (Harm, error) {
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
+func stopLeader(ctx context.Context, w *World, leader host.Node) (Harm, error) {
 	stopping, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
-	return Harm{
-		Target: string(leader.ID()), Detail: "SIGTERM", Whole: without(w, leader.ID()),
-		Heal: func() error { return startAll([]host.Node{leader}) },
-	}, leader.Terminate(stopping)
+	return down(w, "SIGTERM", leader), leader.Terminate(stopping)
 }

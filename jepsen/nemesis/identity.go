@@ -17,20 +17,20 @@ import (
 
 // These nemeses bring nodes that must not take part, and see that they do not: none of them may say that it
 // serves. What a cluster of such nodes would acknowledge, the checkers of what was read back miss.
-func identities() []named {
-	return []named{
-		{name: "wiped-minority", lane: Processes, inject: wiped(func(n int) int { return max(1, (n-1)/2) }),
-			what: "a minority comes back with empty disks and the flags that it had, half of the time while the " +
+func identities() []Nemesis {
+	return []Nemesis{
+		{Name: "wiped-minority", Lane: Processes, Inject: wiped(func(n int) int { return max(1, (n-1)/2) }),
+			What: "a minority comes back with empty disks and the flags that it had, half of the time while the " +
 				"others are away; its disks are put back when healed"},
-		{name: "wiped-majority", lane: Processes, inject: wiped(func(n int) int { return n/2 + 1 }),
-			what: "the same with a majority"},
-		{name: "rolled-back", lane: Processes, inject: takeBack,
-			what: "one node comes back with a copy of its data directory that is some seconds old; it is rebuilt " +
+		{Name: "wiped-majority", Lane: Processes, Inject: wiped(func(n int) int { return n/2 + 1 }),
+			What: "the same with a majority"},
+		{Name: "rolled-back", Lane: Processes, Inject: takeBack,
+			What: "one node comes back with a copy of its data directory that is some seconds old; it is rebuilt " +
 				"from the others when healed"},
-		{name: "moved", lane: Processes, needs: []host.Feature{host.FeatureMove}, inject: move,
-			what: "one node comes back under another address"},
-		{name: "foreign", lane: Processes, inject: foreign,
-			what: "a node is told to form a new cluster with one that is a member of this one"},
+		{Name: "moved", Lane: Processes, Needs: []host.Feature{host.FeatureMove}, Inject: move,
+			What: "one node comes back under another address"},
+		{Name: "foreign", Lane: Processes, Inject: foreign,
+			What: "a node is told to form a new cluster with one that is a member of this one"},
 	}
 }
 
@@ -63,7 +63,7 @@ func mustNotServe(ctx context.Context, nodes []host.Node, why string) (violation
 // aside is where a node's data is while it has none.
 func aside(n host.Node) string { return n.DataDir() + ".aside" }
 
-func wiped(count func(nodes int) int) func(context.Context, *World) (Harm, error) {
+func wiped(count func(nodes int) int) injector {
 	return func(ctx context.Context, w *World) (Harm, error) {
 		nodes := shuffled(w.Cluster.Nodes(), w.Rand)
 		victims, others := nodes[:count(len(nodes))], nodes[count(len(nodes)):]
@@ -140,10 +140,7 @@ func takeBack(ctx context.Context, w *World) (Harm, error) {
 func move(_ context.Context, w *World) (Harm, error) {
 	victim := shuffled(w.Cluster.Nodes(), w.Rand)[0]
 	from := victim.RaftAddress()
-	harm := Harm{
-		Target: string(victim.ID()), Whole: without(w, victim.ID()),
-		Heal: func() error { return startAll([]host.Node{victim}) },
-	}
+	harm := down(w, "", victim)
 	if err := errors.Join(victim.Kill(), victim.Move(), victim.Start()); err != nil {
 		return harm, err
 	}

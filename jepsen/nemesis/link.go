@@ -12,15 +12,15 @@ import (
 	"tidemark/jepsen/host"
 )
 
-func links() []named {
+func links() []Nemesis {
 	cut := []host.Feature{host.FeatureCut}
-	partition := func(name, what string, groups func(nodes []host.NodeID) [][]host.NodeID) named {
-		return named{name: name, lane: Links, needs: cut, what: what, inject: func(_ context.Context,
+	partition := func(name, what string, groups func(nodes []host.NodeID) [][]host.NodeID) Nemesis {
+		return Nemesis{Name: name, Lane: Links, Needs: cut, What: what, Inject: func(_ context.Context,
 			w *World) (Harm, error) {
 			return part(w, groups(ids(shuffled(w.Cluster.Nodes(), w.Rand))))
 		}}
 	}
-	return []named{
+	return []Nemesis{
 		partition("cut-one", "one node is cut off from the others", func(n []host.NodeID) [][]host.NodeID {
 			return [][]host.NodeID{n[:1], n[1:]}
 		}),
@@ -28,10 +28,14 @@ func links() []named {
 			k := max(1, (len(n)-1)/2)
 			return [][]host.NodeID{n[:k], n[k:]}
 		}),
-		{name: "cut-leader", lane: Links, needs: cut, what: "the leader is cut off from the others", inject: cutLeader},
 		{
-			name: "refuse-leader", lane: Links, needs: []host.Feature{host.FeatureRefuse},
-			what: "the leader refuses the connections of the others, which take it for dead", inject: refuseLeader,
+			Name: "cut-leader", Lane: Links, Needs: cut,
+			What: "the leader is cut off from the others", Inject: onLeader(cutLeader),
+		},
+		{
+			Name: "refuse-leader", Lane: Links, Needs: []host.Feature{host.FeatureRefuse},
+			What:   "the leader refuses the connections of the others, which take it for dead",
+			Inject: onLeader(refuseLeader),
 		},
 		partition("ring", "each node sees a majority, and no two see the same one", ring),
 		partition("bridge", "two halves that see each other only "+
@@ -40,24 +44,24 @@ func links() []named {
 			return [][]host.NodeID{n[:half+1], n[half:]}
 		}),
 		{
-			name: "one-way", lane: Links, needs: cut,
-			what: "one node is not heard by the others, or hears none of them", inject: oneWay,
+			Name: "one-way", Lane: Links, Needs: cut,
+			What: "one node is not heard by the others, or hears none of them", Inject: oneWay,
 		},
 		{
-			name: "flapping", lane: Links, needs: cut, what: "one node is cut off and back, over and over",
-			inject: flapping,
+			Name: "flapping", Lane: Links, Needs: cut, What: "one node is cut off and back, over and over",
+			Inject: flapping,
 		},
 		{
-			name: "slow", lane: Links, needs: []host.Feature{host.FeatureDelay},
-			what: "delay and jitter on all links, or of one node", inject: slow,
+			Name: "slow", Lane: Links, Needs: []host.Feature{host.FeatureDelay},
+			What: "delay and jitter on all links, or of one node", Inject: slow,
 		},
 		{
-			name: "lossy", lane: Links, needs: []host.Feature{host.FeatureLoss},
-			what: "lost packets on all links, or of one node", inject: lossy,
+			Name: "lossy", Lane: Links, Needs: []host.Feature{host.FeatureLoss},
+			What: "lost packets on all links, or of one node", Inject: lossy,
 		},
 		{
-			name: "narrow", lane: Links, needs: []host.Feature{host.FeatureBandwidth},
-			what: "one node gets little bandwidth", inject: narrow,
+			Name: "narrow", Lane: Links, Needs: []host.Feature{host.FeatureBandwidth},
+			What: "one node gets little bandwidth", Inject: narrow,
 		},
 	}
 }
@@ -88,19 +92,11 @@ func ring(nodes []host.NodeID) [][]host.NodeID {
 	return groups
 }
 
-func cutLeader(ctx context.Context, w *World) (Harm, error) {
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
+func cutLeader(_ context.Context, w *World, leader host.Node) (Harm, error) {
 	return part(w, alone(w, leader.ID()))
 }
 
-func refuseLeader(ctx context.Context, w *World) (Harm, error) {
-	leader, ok := w.Cluster.Leader(ctx)
-	if !ok {
-		return Harm{}, errNoLeader
-	}
+func refuseLeader(_ context.Context, w *World, leader host.Node) (Harm, error) {
 	id := leader.ID()
 	return Harm{Target: string(id), Detail: "refuses the others", Whole: alone(w, id), Heal: w.Cluster.Heal},
 		w.Cluster.Refuse(id)
@@ -108,13 +104,7 @@ func refuseLeader(ctx context.Context, w *World) (Harm, error) {
 
 // alone are the groups in which one node stands alone.
 func alone(w *World, id host.NodeID) [][]host.NodeID {
-	var others []host.NodeID
-	for _, n := range w.Cluster.Nodes() {
-		if n.ID() != id {
-			others = append(others, n.ID())
-		}
-	}
-	return [][]host.NodeID{{id}, others}
+	return append([][]host.NodeID{{id}}, without(w, id)...)
 }
 
 func oneWay(ctx context.Context, w *World) (Harm, error) {

@@ -14,23 +14,23 @@ import (
 	pb "tidemark/rpc/tidemarkv1"
 )
 
-func members() []named {
-	return []named{
-		{name: "transfer", lane: Leaders, what: "leadership is handed to another node", inject: transfer},
+func members() []Nemesis {
+	return []Nemesis{
+		{Name: "transfer", Lane: Leaders, What: "leadership is handed to another node", Inject: transfer},
 		{
-			name: "remove", lane: Processes,
-			what:   "one node, which may be the leader, is removed while it runs; a new one joins when healed",
-			inject: remove,
+			Name: "remove", Lane: Processes,
+			What:   "one node, which may be the leader, is removed while it runs; a new one joins when healed",
+			Inject: remove,
 		},
 		{
-			name: "replace", lane: Processes, what: "one node is killed and removed for good, and a new one joins",
-			inject: replace,
+			Name: "replace", Lane: Processes, What: "one node is killed and removed for good, and a new one joins",
+			Inject: replace,
 		},
 		{
-			name: "grow-shrink", lane: Processes,
-			what: "two nodes join and work for a while, and then two, which may be the first ones or the leader, " +
+			Name: "grow-shrink", Lane: Processes,
+			What: "two nodes join and work for a while, and then two, which may be the first ones or the leader, " +
 				"are removed",
-			inject: growShrink,
+			Inject: growShrink,
 		},
 	}
 }

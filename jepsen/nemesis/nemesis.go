@@ -58,51 +58,25 @@ type Harm struct {
 }
 
 // Nemesis is one way to do harm.
-type Nemesis interface {
-	Name() string
-	Lane() Lane
+type Nemesis struct {
+	Name string
+	Lane Lane
 	// Needs are the features of the host without which it cannot work.
-	Needs() []host.Feature
-	// Inject does harm. What it did before an error is undone by the Heal that it
-	// returns beside the error.
-	Inject(ctx context.Context, w *World) (Harm, error)
+	Needs []host.Feature
+	// What says in one line what it does.
+	What   string
+	Inject injector
 }
 
-// named is a Nemesis by its parts.
-type named struct {
-	name   string
-	lane   Lane
-	needs  []host.Feature
-	what   string
-	inject func(ctx context.Context, w *World) (Harm, error)
-}
-
-func (n named) Name() string          { return n.name }
-func (n named) Lane() Lane            { return n.lane }
-func (n named) Needs() []host.Feature { return n.needs }
-
-func (n named) Inject(ctx context.Context, w *World) (Harm, error) { return n.inject(ctx, w) }
+// injector does harm. What it did before an error is undone by the Heal that it returns beside the error.
+type injector func(ctx context.Context, w *World) (Harm, error)
 
 // All are the nemeses, in a fixed order.
 func All() []Nemesis {
-	var all []Nemesis
-	for _, list := range [][]named{
+	return slices.Concat(
 		processes(), upgrades(), links(), disks(), corruption(), members(), identities(), installs(), clocks(),
 		scripts(), alones(), backlogs(),
-	} {
-		for _, n := range list {
-			all = append(all, n)
-		}
-	}
-	return all
-}
-
-// Describe says in one line what a nemesis does.
-func Describe(n Nemesis) string {
-	if n, ok := n.(named); ok {
-		return n.what
-	}
-	return n.Name()
+	)
 }
 
 // Mixes are names for several nemeses together.
@@ -131,7 +105,7 @@ var Mixes = map[string][]string{
 // are an error otherwise.
 func Choose(names []string, supports func(host.Feature) bool) ([]Nemesis, error) {
 	able := func(n Nemesis) bool {
-		return !slices.ContainsFunc(n.Needs(), func(f host.Feature) bool { return !supports(f) })
+		return !slices.ContainsFunc(n.Needs, func(f host.Feature) bool { return !supports(f) })
 	}
 	var chosen []Nemesis
 	for _, name := range names {
@@ -140,19 +114,19 @@ func Choose(names []string, supports func(host.Feature) bool) ([]Nemesis, error)
 			members = []string{name}
 		}
 		for _, n := range All() {
-			wanted := slices.Contains(members, n.Name()) || name == "all" && !onlyByName(n)
-			if !wanted || slices.ContainsFunc(chosen, func(c Nemesis) bool { return c.Name() == n.Name() }) {
+			wanted := slices.Contains(members, n.Name) || name == "all" && !onlyByName(n)
+			if !wanted || slices.ContainsFunc(chosen, func(c Nemesis) bool { return c.Name == n.Name }) {
 				continue
 			}
 			if !able(n) {
 				if name == "all" {
 					continue
 				}
-				return nil, fmt.Errorf("nemesis %q needs %v, which this host cannot do", n.Name(), n.Needs())
+				return nil, fmt.Errorf("nemesis %q needs %v, which this host cannot do", n.Name, n.Needs)
 			}
 			chosen = append(chosen, n)
 		}
-		if name != "all" && !isMix && !slices.ContainsFunc(All(), func(n Nemesis) bool { return n.Name() == name }) {
+		if name != "all" && !isMix && !slices.ContainsFunc(All(), func(n Nemesis) bool { return n.Name == name }) {
 			return nil, fmt.Errorf("there is no nemesis or mix %q; there are %s", name, strings.Join(Names(), ", "))
 		}
 	}
@@ -167,14 +141,14 @@ func onlyByName(n Nemesis) bool {
 	return slices.Contains([]string{
 		"part-kill", "pause-kill", "usurp", "rolling-upgrade", "install-cut", "install-paused", "install-backup",
 		"wiped-minority", "wiped-majority", "rolled-back", Backlog,
-	}, n.Name())
+	}, n.Name)
 }
 
 // Want reports whether one of the nemeses with the names needs the feature.
 func Want(names []string, feature host.Feature) bool {
 	chosen, err := Choose(names, func(host.Feature) bool { return true })
 	return err == nil &&
-		slices.ContainsFunc(chosen, func(n Nemesis) bool { return slices.Contains(n.Needs(), feature) })
+		slices.ContainsFunc(chosen, func(n Nemesis) bool { return slices.Contains(n.Needs, feature) })
 }
 
 // MixNames are the names of the mixes, in order.
@@ -184,7 +158,7 @@ func MixNames() []string { return slices.Sorted(maps.Keys(Mixes)) }
 func Names() []string {
 	names := append([]string{"all"}, MixNames()...)
 	for _, n := range All() {
-		names = append(names, n.Name())
+		names = append(names, n.Name)
 	}
 	return names
 }

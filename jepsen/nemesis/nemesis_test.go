@@ -25,7 +25,7 @@ func nothing(host.Feature) bool    { return false }
 func TestChoose(t *testing.T) {
 	names := func(list []Nemesis) (out []string) {
 		for _, n := range list {
-			out = append(out, n.Name())
+			out = append(out, n.Name)
 		}
 		return out
 	}
@@ -38,7 +38,7 @@ func TestChoose(t *testing.T) {
 		t.Errorf("all are %v (%v)", names(all), err)
 	}
 	few, err := Choose([]string{"all"}, nothing)
-	if err != nil || len(few) == 0 || slices.ContainsFunc(few, func(n Nemesis) bool { return len(n.Needs()) > 0 }) {
+	if err != nil || len(few) == 0 || slices.ContainsFunc(few, func(n Nemesis) bool { return len(n.Needs) > 0 }) {
 		t.Errorf("all on a host that can do nothing are %v (%v)", names(few), err)
 	}
 	if _, err := Choose([]string{"power"}, nothing); err == nil || !strings.Contains(err.Error(), "power-one") {
@@ -49,7 +49,7 @@ func TestChoose(t *testing.T) {
 	}
 	for mix, members := range Mixes {
 		for _, name := range members {
-			if !slices.ContainsFunc(All(), func(n Nemesis) bool { return n.Name() == name }) {
+			if !slices.ContainsFunc(All(), func(n Nemesis) bool { return n.Name == name }) {
 				t.Errorf("mix %s has %q, which is no nemesis", mix, name)
 			}
 		}
@@ -273,7 +273,7 @@ func TestWhatCouldNotBeDoneIsToldAndNotHeld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := Schedule{Now: func() time.Duration { return 0 }, Begun: func(history.Fault) {}, Ended: func(f history.Fault) { ended = append(ended, f) }}
 		begun := time.Now()
-		broken := named{name: "broken", inject: func(context.Context, *World) (Harm, error) { return Harm{Target: "n1"}, cause }}
+		broken := Nemesis{Name: "broken", Inject: func(context.Context, *World) (Harm, error) { return Harm{Target: "n1"}, cause }}
 		if err := s.once(t.Context(), &World{Cluster: newCluster(3)}, broken, time.Hour); err != nil {
 			t.Error(err)
 		}
@@ -296,7 +296,7 @@ func TestOnlyAFaultWithoutHarmIsMissed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	halfDone := named{name: "half-done", inject: func(context.Context, *World) (Harm, error) {
+	halfDone := Nemesis{Name: "half-done", Inject: func(context.Context, *World) (Harm, error) {
 		return Harm{Target: "n1", Heal: func() error { return nil }}, errors.New("the second step failed")
 	}}
 	missed := map[string]bool{}

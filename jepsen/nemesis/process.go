@@ -4,56 +4,35 @@ package nemesis
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"tidemark/jepsen/host"
 )
 
-func processes() []named {
-	var all []named
+func processes() []Nemesis {
+	var all []Nemesis
 	for _, c := range choosers() {
 		all = append(all,
-			named{name: "kill-" + c.who, lane: Processes, what: "SIGKILL of " + c.who + "; started again when healed",
-				inject: func(ctx context.Context, w *World) (Harm, error) { return kill(ctx, w, c) }},
-			named{name: "pause-" + c.who, lane: Processes, what: "SIGSTOP of " + c.who + "; SIGCONT when healed",
-				inject: func(ctx context.Context, w *World) (Harm, error) { return suspend(ctx, w, c) }},
+			Nemesis{Name: "kill-" + c.who, Lane: Processes, What: "SIGKILL of " + c.who + "; started again when healed",
+				Inject: onChosen(c, kill)},
+			Nemesis{Name: "pause-" + c.who, Lane: Processes, What: "SIGSTOP of " + c.who + "; SIGCONT when healed",
+				Inject: onChosen(c, suspend)},
 		)
 	}
-	return append(all, named{
-		name: "rolling-restart", lane: Processes,
-		what:   "SIGTERM of each node in turn, which is started again and awaited before the next",
-		inject: rollingRestart,
+	return append(all, Nemesis{
+		Name: "rolling-restart", Lane: Processes,
+		What:   "SIGTERM of each node in turn, which is started again and awaited before the next",
+		Inject: rollingRestart,
 	})
 }
 
-func kill(ctx context.Context, w *World, c chooser) (Harm, error) {
-	nodes, err := c.pick(ctx, w)
-	if err != nil {
-		return Harm{}, err
-	}
-	harm := Harm{
-		Target: names(nodes), Detail: "SIGKILL", Whole: without(w, ids(nodes)...),
-		Heal: func() error { return startAll(nodes) },
-	}
-	return harm, w.Cluster.Kill(ids(nodes)...)
+func kill(w *World, nodes []host.Node) (Harm, error) {
+	return down(w, "SIGKILL", nodes...), w.Cluster.Kill(ids(nodes)...)
 }
 
-func suspend(ctx context.Context, w *World, c chooser) (Harm, error) {
-	nodes, err := c.pick(ctx, w)
-	if err != nil {
-		return Harm{}, err
-	}
-	harm := Harm{
-		Target: names(nodes), Detail: "SIGSTOP", Whole: without(w, ids(nodes)...),
-		Heal: func() error { return startAll(nodes) },
-	}
-	var errs []error
-	for _, n := range nodes {
-		errs = append(errs, n.Pause())
-	}
-	return harm, errors.Join(errs...)
+func suspend(w *World, nodes []host.Node) (Harm, error) {
+	return down(w, "SIGSTOP", nodes...), pauseAll(nodes)
 }
 
 const (

@@ -42,8 +42,8 @@ type Schedule struct {
 func (s *Schedule) Run(ctx context.Context) error {
 	var lanes []Lane
 	for _, n := range s.Nemeses {
-		if !slices.Contains(lanes, n.Lane()) {
-			lanes = append(lanes, n.Lane())
+		if !slices.Contains(lanes, n.Lane) {
+			lanes = append(lanes, n.Lane)
 		}
 	}
 	errs := make([]error, len(lanes))
@@ -63,7 +63,7 @@ func (s *Schedule) runLane(ctx context.Context, lane Lane, number uint64) error 
 	}
 	var nemeses []Nemesis
 	for _, n := range s.Nemeses {
-		if n.Lane() == lane {
+		if n.Lane == lane {
 			nemeses = append(nemeses, n)
 		}
 	}
@@ -87,7 +87,7 @@ func around(w *World, mean time.Duration) time.Duration { return between(w, mean
 // once injects one fault, waits, and heals it. Injecting may fail, as when there is
 // no leader to harm; that healing fails is an error.
 func (s *Schedule) once(ctx context.Context, w *World, n Nemesis, hold time.Duration) error {
-	fault := history.Fault{Name: n.Name(), From: s.Now(), To: history.NeverHealed}
+	fault := history.Fault{Name: n.Name, From: s.Now(), To: history.NeverHealed}
 	harm, err := n.Inject(ctx, w)
 	if errors.Is(err, errNothingToDo) {
 		return nil

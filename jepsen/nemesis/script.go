@@ -15,20 +15,20 @@ import (
 
 // scripts are exact in what they do one after the other, and so run alone, not as part
 // of "all". The first two find acknowledgements that came before a majority had fsynced.
-func scripts() []named {
-	return []named{
-		{name: "part-kill", lane: Processes, needs: []host.Feature{host.FeatureCut},
-			what: "a minority is cut off; one of the majority loses power; then it and the stale minority are " +
+func scripts() []Nemesis {
+	return []Nemesis{
+		{Name: "part-kill", Lane: Processes, Needs: []host.Feature{host.FeatureCut},
+			What: "a minority is cut off; one of the majority loses power; then it and the stale minority are " +
 				"the majority",
-			inject: partKill},
-		{name: "pause-kill", lane: Processes,
-			what: "a minority is paused; one of the majority loses power; then it and the stale minority are the " +
+			Inject: partKill},
+		{Name: "pause-kill", Lane: Processes,
+			What: "a minority is paused; one of the majority loses power; then it and the stale minority are the " +
 				"majority, the others being paused",
-			inject: pauseKill},
-		{name: "usurp", lane: Processes, needs: []host.Feature{host.FeatureCut},
-			what: "a node is elected without the leader knowing, which learns of that by a heartbeat alone, and is " +
+			Inject: pauseKill},
+		{Name: "usurp", Lane: Processes, Needs: []host.Feature{host.FeatureCut},
+			What: "a node is elected without the leader knowing, which learns of that by a heartbeat alone, and is " +
 				"written to",
-			inject: usurp},
+			Inject: usurp},
 	}
 }
 

@@ -11,12 +11,12 @@ import (
 	"tidemark/jepsen/host"
 )
 
-func upgrades() []named {
-	return []named{{name: "rolling-upgrade", lane: Processes, needs: []host.Feature{host.FeatureUpgrade},
-		what: "the nodes run the oldest kept version; each in turn is stopped by SIGTERM and started with the " +
+func upgrades() []Nemesis {
+	return []Nemesis{{Name: "rolling-upgrade", Lane: Processes, Needs: []host.Feature{host.FeatureUpgrade},
+		What: "the nodes run the oldest kept version; each in turn is stopped by SIGTERM and started with the " +
 			"new one, " +
 			"and the versions work together for a while before the next",
-		inject: rollingUpgrade}}
+		Inject: rollingUpgrade}}
 }
 
 // rollingUpgrade upgrades the nodes one after the other, as an operator would. It is

@@ -20,7 +20,7 @@ func (r *run) startGateways() error {
 		if err != nil {
 			return err
 		}
-		r.gateways, r.env.Gateways.Addresses = append(r.gateways, g), append(r.env.Gateways.Addresses, g.Address)
+		r.gateways, r.env.Gateways.Addresses = append(r.gateways, g), append(r.env.Gateways.Addresses, g.Address())
 	}
 	if len(r.gateways) > 0 {
 		r.nemeses = append(r.nemeses, nemesis.OfGateways(r.gateways)...)

@@ -151,23 +151,20 @@ func (r *run) readBackFrom(ctx context.Context, h *host.Host, n host.Node, end t
 		}
 		errs = append(errs, readCursors(ctx, process, c, string(n.ID()), timeline, end, readers))
 	}
-	for _, timeline := range append(workload.Groups(), workload.Inboxes()...) {
-		errs = append(errs, readTimeline(ctx, process, c, history.KindFinalInbox, string(n.ID()), timeline, end))
+	read := func(kind history.Kind, timelines ...[]string) {
+		for _, timeline := range slices.Concat(timelines...) {
+			errs = append(errs, readTimeline(ctx, process, c, kind, string(n.ID()), timeline, end))
+		}
 	}
-	for _, timeline := range workload.KeptTimelines() {
-		errs = append(errs, readTimeline(ctx, process, c, history.KindFinalKept, string(n.ID()), timeline, end))
-	}
-	for _, timeline := range append(workload.RevisedTimelines(), workload.RevisedInboxes()...) {
-		errs = append(errs, readTimeline(ctx, process, c, history.KindFinalRevised, string(n.ID()), timeline, end))
-	}
-	for _, timeline := range workload.DeletedTimelines() {
-		errs = append(errs, readTimeline(ctx, process, c, history.KindFinalDeleting, string(n.ID()), timeline, end))
-	}
-	for _, timeline := range workload.ImportedTimelines() {
-		errs = append(errs, readTimeline(ctx, process, c, history.KindFinalImport, string(n.ID()), timeline, end))
-	}
+	read(history.KindFinalInbox, workload.Groups(), workload.Inboxes())
+	read(history.KindFinalKept, workload.KeptTimelines())
+	read(history.KindFinalRevised, workload.RevisedTimelines(), workload.RevisedInboxes())
+	read(history.KindFinalDeleting, workload.DeletedTimelines())
+	read(history.KindFinalImport, workload.ImportedTimelines())
 	if r.Archive {
-		errs = append(errs, readOld(ctx, process, c, string(n.ID()), end))
+		read(history.KindFinalRevised, workload.OldRevised())
+		read(history.KindFinalKept, workload.OldTrimmed())
+		read(history.KindFinalDeleting, workload.OldDeleted())
 	}
 	for _, timeline := range workload.AttributedTimelines() {
 		errs = append(errs, readAttributes(ctx, process, c, string(n.ID()), timeline, end))
@@ -183,22 +180,6 @@ func (r *run) readBackFrom(ctx context.Context, h *host.Host, n host.Node, end t
 	return errors.Join(errs...)
 }
 
-// readOld reads the timelines of the workload old.
-func readOld(
-	ctx context.Context, process *history.Process, c *client.Client, node string, end tidemark.Position,
-) error {
-	var errs []error
-	read := func(kind history.Kind, timelines []string) {
-		for _, timeline := range timelines {
-			errs = append(errs, readTimeline(ctx, process, c, kind, node, timeline, end))
-		}
-	}
-	read(history.KindFinalRevised, workload.OldRevised())
-	read(history.KindFinalKept, workload.OldTrimmed())
-	read(history.KindFinalDeleting, workload.OldDeleted())
-	return errors.Join(errs...)
-}
-
 // errEnded is why reading from a node was given up when its process had ended.
 var errEnded = errors.New("the process has ended by itself")
 
@@ -207,12 +188,8 @@ var errEnded = errors.New("the process has ended by itself")
 func whileRunning(ctx context.Context, n host.Node) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
-		ticker := time.NewTicker(runningInterval)
-		defer ticker.Stop()
 		for n.Running() {
-			select {
-			case <-ticker.C:
-			case <-ctx.Done():
+			if !pause.For(ctx, runningInterval) {
 				return
 			}
 		}

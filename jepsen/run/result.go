@@ -16,7 +16,6 @@ import (
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/leak"
-	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/report"
 )
 
@@ -125,7 +124,7 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	page := result.Page(h)
 	page.Parameters = r.parameters()
 	for _, n := range r.nemeses {
-		page.Nemeses = append(page.Nemeses, report.Parameter{Name: n.Name(), Value: nemesis.Describe(n)})
+		page.Nemeses = append(page.Nemeses, report.Parameter{Name: n.Name, Value: n.What})
 	}
 	err := errors.Join(report.WriteFile(r.path("report.html"), page), jsonfile.Write(r.path("result.json"), result))
 	if result.Pass && !r.KeepData {

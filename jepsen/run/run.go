@@ -26,7 +26,7 @@ import (
 type run struct {
 	Options
 	host     *host.Host
-	gateways []*host.Gateway
+	gateways []*host.Server
 	operator *client.Client
 	machine  string
 

@@ -40,7 +40,7 @@ func (r *run) try(ctx context.Context) {
 	for range r.Trials {
 		for _, n := range r.nemeses {
 			if err := r.trial(ctx, w, n); err != nil {
-				r.troubles.note("failover-time", n.Name(), err)
+				r.troubles.note("failover-time", n.Name, err)
 				return
 			}
 		}
@@ -54,7 +54,7 @@ func (r *run) trial(ctx context.Context, w *nemesis.World, n nemesis.Nemesis) er
 		return err
 	}
 	pause.For(ctx, time.Duration(w.Rand.Int64N(int64(phaseTime))))
-	fault := history.Fault{Name: n.Name(), To: history.NeverHealed}
+	fault := history.Fault{Name: n.Name, To: history.NeverHealed}
 	var harm nemesis.Harm
 	var err error
 	for range injectAttempts {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/history"
 )
 
@@ -47,15 +48,8 @@ func (w *watch) ended(f history.Fault) {
 
 // run tells of it every second until ctx ends.
 func (w *watch) run(ctx context.Context) {
-	ticker := time.NewTicker(time.Second)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			w.tell()
-		case <-ctx.Done():
-			return
-		}
+	for pause.For(ctx, time.Second) {
+		w.tell()
 	}
 }
 

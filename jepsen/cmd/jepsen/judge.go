@@ -83,7 +83,7 @@ func listCommand() *cobra.Command {
 		Run: func(*cobra.Command, []string) {
 			fmt.Println("nemeses")
 			for _, n := range nemesis.All() {
-				fmt.Printf("  %-16s %s\n", n.Name(), nemesis.Describe(n))
+				fmt.Printf("  %-16s %s\n", n.Name, n.What)
 			}
 			fmt.Println("mixes\n  all              all nemeses that this host can do, but for part-kill, pause-kill, " +
 				"usurp and rolling-upgrade")
