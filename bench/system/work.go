@@ -53,9 +53,6 @@ func (k Kind) Units() (one, many string) {
 	}
 }
 
-// OnlyReads says that the work leaves the data as it was.
-func (k Kind) OnlyReads() bool { return k == Read || k == Tail }
-
 // Each is the number of units that a call handles.
 func (k Kind) Each() int {
 	switch k {

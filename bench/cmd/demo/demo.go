@@ -10,10 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/verify"
+	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/load"
 	"tidemark/testbed/localcluster"
+	"tidemark/testbed/measure"
 )
 
 // config says what to show.
@@ -44,6 +47,7 @@ const (
 // demo is one run.
 type demo struct {
 	cfg     config
+	input   []tidemark.Draft
 	begin   time.Time
 	cluster *localcluster.Cluster
 	// client speaks to the whole cluster.
@@ -58,22 +62,26 @@ type demo struct {
 func run(ctx context.Context, cfg config) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	total, err := countLines(cfg.input)
+	input, err := measure.ReadChat(cfg.input)
 	if err != nil {
 		return err
+	}
+	if len(input) < killAfter*inFlight {
+		return fmt.Errorf("%s has %d messages; at least %d are needed to kill a leader in the middle", cfg.input,
+			len(input), killAfter*inFlight)
 	}
 	dir, err := os.MkdirTemp("", "tidemark-demo-")
 	if err != nil {
 		return err
 	}
-	d := &demo{cfg: cfg, begin: time.Now(), sent: verify.NewSent()}
+	d := &demo{cfg: cfg, input: input, begin: time.Now(), sent: verify.NewSent()}
 	if d.cluster, err = localcluster.New(cfg.binary, dir, 3, 0); err != nil {
 		return errors.Join(err, os.RemoveAll(dir))
 	}
 	for _, node := range d.cluster.Nodes {
 		node.Args = append(node.Args, cfg.nodeArgs...)
 	}
-	err = d.show(ctx, total)
+	err = d.show(ctx, len(input))
 	stopping, stop := context.WithTimeout(context.Background(), stopTimeout)
 	defer stop()
 	if err = errors.Join(err, d.cluster.Stop(stopping)); err != nil {
@@ -118,26 +126,6 @@ func (d *demo) show(ctx context.Context, total int) (err error) {
 	return d.compare(ctx)
 }
 
-// countLines reads the whole input, to find a broken line before anything starts.
-func countLines(name string) (int, error) {
-	lines, err := exchange.Open(name)
-	if err != nil {
-		return 0, err
-	}
-	defer lines.Close()
-	for n := 0; ; n++ {
-		switch _, _, err := lines.Next(); {
-		case errors.Is(err, io.EOF) && n < killAfter*inFlight:
-			return 0, fmt.Errorf("%s has %d messages; at least %d are needed to kill a leader in the middle", name, n,
-				killAfter*inFlight)
-		case errors.Is(err, io.EOF):
-			return n, nil
-		case err != nil:
-			return 0, fmt.Errorf("%s: %w", name, err)
-		}
-	}
-}
-
 // leader waits until a majority of the nodes follows one leader, other than not, and returns it.
 func (d *demo) leader(ctx context.Context, not string) (*localcluster.Node, error) {
 	for {
@@ -147,7 +135,7 @@ func (d *demo) leader(ctx context.Context, not string) (*localcluster.Node, erro
 				continue
 			}
 			if status, err := d.status(ctx, node); err == nil {
-				votes[status.leaderID]++
+				votes[status.GetLeaderId()]++
 			}
 		}
 		for id, n := range votes {
@@ -161,24 +149,10 @@ func (d *demo) leader(ctx context.Context, not string) (*localcluster.Node, erro
 	}
 }
 
-func pause(ctx context.Context) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(pollInterval):
-		return nil
-	}
-}
+func pause(ctx context.Context) error { return load.SleepUntil(ctx, time.Now().Add(pollInterval)) }
 
-// nodeStatus is the part of a node's status that the demo needs.
-type nodeStatus struct {
-	leaderID string
-	applied  uint64
-}
-
-func (d *demo) status(ctx context.Context, node *localcluster.Node) (nodeStatus, error) {
+func (d *demo) status(ctx context.Context, node *localcluster.Node) (*pb.StatusResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	reply, err := d.client.Cluster().At(node.Listen).Status(ctx)
-	return nodeStatus{reply.GetLeaderId(), reply.GetAppliedIndex()}, err
+	return d.client.Cluster().At(node.Listen).Status(ctx)
 }

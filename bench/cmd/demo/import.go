@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/exchange"
 	"tidemark/testbed/localcluster"
 )
 
@@ -61,19 +59,7 @@ func (d *demo) importAndKill(ctx context.Context, total int) (dead *localcluster
 
 // send sends all messages of the input. The SDK keeps their order within each timeline.
 func (d *demo) send(ctx context.Context, flight chan<- *client.Pending) error {
-	lines, err := exchange.Open(d.cfg.input)
-	if err != nil {
-		return err
-	}
-	defer lines.Close()
-	for {
-		draft, _, err := lines.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
+	for _, draft := range d.input {
 		d.sent.Send(draft)
 		pending, err := d.client.AppendAsync(ctx, clientDraft(&draft))
 		if err != nil {
@@ -85,6 +71,7 @@ func (d *demo) send(ctx context.Context, flight chan<- *client.Pending) error {
 			return ctx.Err()
 		}
 	}
+	return nil
 }
 
 func clientDraft(d *tidemark.Draft) client.Draft {
@@ -127,7 +114,7 @@ func (d *demo) restart(ctx context.Context, dead *localcluster.Node) error {
 	}
 	for {
 		status, err := d.status(ctx, dead)
-		if err == nil && status.applied >= d.position {
+		if err == nil && status.GetAppliedIndex() >= d.position {
 			d.say("%s is back and has caught up to log index %d, %.1f s after its start", dead.ID, d.position,
 				time.Since(at).Seconds())
 			return nil

@@ -1,9 +1,6 @@
 package age
 
 import (
-	"errors"
-	"fmt"
-	"io"
 	"math"
 	"math/rand/v2"
 	"strconv"
@@ -12,7 +9,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/exchange"
+	"tidemark/testbed/measure"
 )
 
 // IDs is a kind of message id. A conversation has one kind for all its life, as in a real messenger. Random ids on top
@@ -50,24 +47,18 @@ type traffic struct {
 }
 
 func newTraffic(chat string, conversations int) (*traffic, error) {
-	lines, err := exchange.Open(chat)
+	drafts, err := measure.ReadChat(chat)
 	if err != nil {
 		return nil, err
 	}
-	defer lines.Close()
-	t := &traffic{conversations: conversations}
-	for {
-		draft, _, err := lines.Next()
-		switch {
-		case errors.Is(err, io.EOF) && len(t.texts) > 0:
-			return t, nil
-		case errors.Is(err, io.EOF):
-			return nil, tidemark.Invalid("chat", "%s has no messages", chat)
-		case err != nil:
-			return nil, fmt.Errorf("%s: %w", chat, err)
-		}
-		t.texts = append(t.texts, draft.Payload)
+	if len(drafts) == 0 {
+		return nil, tidemark.Invalid("chat", "%s has no messages", chat)
 	}
+	t := &traffic{conversations: conversations}
+	for _, d := range drafts {
+		t.texts = append(t.texts, d.Payload)
+	}
+	return t, nil
 }
 
 // choose returns a conversation of the kind. The chance of the n-th busiest falls with 1/n, after a flat top.

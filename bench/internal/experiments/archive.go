@@ -6,8 +6,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"maps"
 	"math"
 	"math/rand/v2"
 	"net/http/httptest"
@@ -24,9 +22,9 @@ import (
 	"tidemark/client"
 	"tidemark/housekeeping/archive/bucket"
 	"tidemark/housekeeping/archive/bucket/buckettest"
-	"tidemark/internal/exchange"
 	"tidemark/internal/query"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/measure"
 )
 
 const (
@@ -101,23 +99,13 @@ func (a *archive) prepare(t *suite.Turn) ([]string, error) {
 
 // readTexts puts the conversations of the sample one after the other.
 func (a *archive) readTexts() error {
-	sample, err := exchange.Open(filepath.Join("..", chatSample))
-	if err != nil {
-		return err
-	}
-	defer sample.Close()
-	texts := map[tidemark.TimelineID][][]byte{}
-	for d, _, err := sample.Next(); !errors.Is(err, io.EOF); d, _, err = sample.Next() {
-		if err != nil {
-			return err
-		}
-		texts[d.Timeline] = append(texts[d.Timeline], d.Payload)
-	}
+	chat, err := measure.ReadChat(filepath.Join("..", chatSample))
+	slices.SortStableFunc(chat, func(a, b tidemark.Draft) int { return cmp.Compare(a.Timeline, b.Timeline) })
 	a.texts = nil
-	for _, timeline := range slices.Sorted(maps.Keys(texts)) {
-		a.texts = append(a.texts, texts[timeline]...)
+	for _, d := range chat {
+		a.texts = append(a.texts, d.Payload)
 	}
-	return nil
+	return err
 }
 
 // text returns that of a message. Each conversation goes through the sample from a place of its own, so no run has a

@@ -2,7 +2,6 @@ package growth
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"tidemark"
@@ -32,7 +31,7 @@ func (g *step) openTails(ctx context.Context) error {
 		return err
 	}
 	g.Defer(tail.Close)
-	if err := follow(ctx, tail, g.tails); err != nil {
+	if err := measure.FollowAll(ctx, tail, g.tails, tailed); err != nil {
 		return err
 	}
 	go func() {
@@ -40,30 +39,4 @@ func (g *step) openTails(ctx context.Context) error {
 		}
 	}()
 	return nil
-}
-
-// follow subscribes to the first n timelines for tails, and waits until all have caught up.
-func follow(ctx context.Context, tail *client.Tail, n int) error {
-	followed := make(chan error, 1)
-	go func() {
-		for i := range n {
-			if _, err := tail.Follow(tailed(i), client.FromNow()); err != nil {
-				followed <- err
-				return
-			}
-		}
-		followed <- nil
-	}()
-	// A subscription says so again after the stream was interrupted.
-	caughtUp := make(map[*client.Subscription]bool, n)
-	for len(caughtUp) < n {
-		event, err := tail.Next(ctx)
-		if err = errors.Join(err, event.Err); err != nil {
-			return err
-		}
-		if event.CaughtUp {
-			caughtUp[event.Subscription] = true
-		}
-	}
-	return <-followed
 }

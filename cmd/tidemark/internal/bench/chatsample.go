@@ -1,16 +1,14 @@
 package bench
 
 import (
-	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"regexp"
 	"strings"
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/internal/exchange"
+	"tidemark/testbed/measure"
 )
 
 // chatSample has the messages of a real chat.
@@ -24,27 +22,22 @@ type chatSample struct {
 var sampleWord = regexp.MustCompile(`[\pL\p{Nd}]{1,32}`)
 
 func readChatSample(file string) (*chatSample, error) {
-	export, err := exchange.Open(file)
+	chat, err := measure.ReadChat(file)
 	if err != nil {
 		return nil, err
 	}
-	defer export.Close()
-	for c := new(chatSample); ; {
-		d, _, err := export.Next()
-		switch {
-		case errors.Is(err, io.EOF) && len(c.lines) == 0:
-			return nil, fmt.Errorf("%s has no message with two words", file)
-		case errors.Is(err, io.EOF):
-			return c, nil
-		case err != nil:
-			return nil, err
-		}
+	c := new(chatSample)
+	for _, d := range chat {
 		c.drafts = append(c.drafts,
 			client.Draft{Sender: d.Sender, Type: d.Type, Payload: d.Payload, Attributes: d.Attributes.Map()})
 		if words := sampleWord.FindAllString(string(d.Payload), -1); len(words) >= 2 {
 			c.lines = append(c.lines, words)
 		}
 	}
+	if len(c.lines) == 0 {
+		return nil, fmt.Errorf("%s has no message with two words", file)
+	}
+	return c, nil
 }
 
 // draft returns message i of the chat, which repeats without end.

@@ -29,7 +29,8 @@ import (
 
 // DevicesConfig says how to measure a gateway.
 type DevicesConfig struct {
-	measure.Target
+	// Plan has the Rate of the appends to inboxes, and the Duration of each run.
+	measure.Plan
 	// Binary runs the gateways and the devices.
 	Binary string
 	// Gateways is their number. With more than one, only memory and broadcasts are measured.
@@ -39,10 +40,6 @@ type DevicesConfig struct {
 	TLS     bool
 	// TailLeader is that of gateway.Options.
 	TailLeader bool
-	// Rate is that of the appends to inboxes, and Duration the length of each run.
-	Rate     float64
-	Duration time.Duration
-	Progress func(string)
 }
 
 // DevicesReport is what was measured.

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -54,10 +55,7 @@ func (c *FanOutConfig) Validate() error {
 	if len(c.Sets) == 0 || slices.Min(c.Sets) < 1 || slices.Max(c.Sets) > tidemark.MaxRecipients {
 		return tidemark.Invalid("sets", "must be 1 to %d; they are %v", tidemark.MaxRecipients, c.Sets)
 	}
-	if err := validCount("groups", c.Groups); err != nil {
-		return err
-	}
-	return validPayload(c.Payload)
+	return cmp.Or(validCount("groups", c.Groups), validPayload(c.Payload))
 }
 
 // FanOut measures fan-outs and, for comparison, single appends with each size of recipient set.

@@ -46,8 +46,8 @@ type Arrival struct{ Sent, At int64 }
 // Site is where devices connect. CA is empty for no TLS.
 type Site struct{ Address, CA string }
 
-// Device names a device. Token is empty in a cluster without certificates.
-type Device struct{ User, Name, Token string }
+// Device names a device.
+type Device struct{ User, Name string }
 
 type connected struct {
 	Device
@@ -173,7 +173,7 @@ func (f *Fleet) connect(d *connected) (pause time.Duration) {
 		in = bufio.NewReaderSize(conn, readerBytes)
 	}
 	hello := &pb.Hello{
-		User: d.User, Device: d.Name, Token: d.Token,
+		User: d.User, Device: d.Name,
 		Subscribe: []*pb.Follow{{Timeline: inboxOf(d.User), AfterSeqId: d.inbox}},
 	}
 	send(conn, &pb.DeviceFrame{Request: &pb.DeviceFrame_Hello{Hello: hello}})

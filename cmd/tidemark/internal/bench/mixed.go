@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -79,13 +80,7 @@ func (c *MixedConfig) Validate() error {
 	case c.History < 1 || c.History > maxHistory:
 		return tidemark.Invalid("history", "must be 1 to %d messages; it is %d", maxHistory, c.History)
 	}
-	if err := validPayload(c.Payload); err != nil {
-		return err
-	}
-	if err := validNames("consistency", []string{c.Level}, Levels()); err != nil {
-		return err
-	}
-	return c.Mix.Validate()
+	return cmp.Or(validPayload(c.Payload), validNames("consistency", []string{c.Level}, Levels()), c.Mix.Validate())
 }
 
 // Mixed creates the conversations of a day, and measures it.

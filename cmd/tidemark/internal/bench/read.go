@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -69,16 +70,13 @@ type ReadMeasure struct {
 
 // Validate returns an error that names the first field that is out of range.
 func (c *ReadConfig) Validate() error {
-	if err := c.Plan.Validate(); err != nil {
-		return err
-	}
-	if err := validNames("modes", c.Modes, ReadModes()); err != nil {
-		return err
-	}
-	if err := validNames("levels", c.Levels, Levels()); err != nil {
-		return err
-	}
-	if err := validHistory(c.Timelines, c.Messages); err != nil {
+	err := cmp.Or(
+		c.Plan.Validate(),
+		validNames("modes", c.Modes, ReadModes()),
+		validNames("levels", c.Levels, Levels()),
+		validHistory(c.Timelines, c.Messages),
+	)
+	if err != nil {
 		return err
 	}
 	if c.Page < 1 || c.Page > tidemark.MaxPageMessages {

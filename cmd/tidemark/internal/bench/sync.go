@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -53,16 +54,13 @@ const syncOverhead = 256
 
 // Validate returns an error that names the first field that is out of range.
 func (c *SyncConfig) Validate() error {
-	if err := c.Plan.Validate(); err != nil {
-		return err
-	}
-	if err := validNames("levels", c.Levels, Levels()); err != nil {
-		return err
-	}
-	if err := validHistory(c.Timelines, c.Messages); err != nil {
-		return err
-	}
-	if err := validPayload(c.Payload); err != nil {
+	err := cmp.Or(
+		c.Plan.Validate(),
+		validNames("levels", c.Levels, Levels()),
+		validHistory(c.Timelines, c.Messages),
+		validPayload(c.Payload),
+	)
+	if err != nil {
 		return err
 	}
 	positions, news := min(c.Timelines, tidemark.MaxSyncPositions), min(c.Messages, tidemark.MaxPageMessages)

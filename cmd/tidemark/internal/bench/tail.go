@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -19,19 +20,14 @@ import (
 
 // TailConfig says how to measure tails.
 type TailConfig struct {
-	measure.Target
+	// Plan has the Rate of the appends, each to a random followed timeline, and for what Duration they start.
+	measure.Plan
 	// Subscriptions is the number of timelines that one stream follows.
 	Subscriptions int
-	// Rate is the number of appends that start per second, each to a random one of these timelines.
-	Rate float64
-	// Duration is how long appends start.
-	Duration time.Duration
 	// Backlog is the number of messages to catch up with.
 	Backlog int
 	// Payload is the size of each message, at least payloadHeader.
 	Payload int
-	// Progress receives a line about each thing that is done. It may be nil.
-	Progress func(string)
 }
 
 const (
@@ -144,19 +140,13 @@ type tailBench struct {
 	report *TailReport
 }
 
-func (b *tailBench) say(format string, args ...any) {
-	if b.Progress != nil {
-		b.Progress(fmt.Sprintf(format, args...))
-	}
-}
-
 func (b *tailBench) backlogTimeline(i int) tidemark.TimelineID {
 	return tidemark.TimelineID(fmt.Sprintf("%s/backlog/%d", b.Prefix, i%backlogTimelines))
 }
 
 // fill writes the backlog.
 func (b *tailBench) fill(ctx context.Context) error {
-	b.say("writing %d messages to catch up with", b.Backlog)
+	b.Say("writing %d messages to catch up with", b.Backlog)
 	payload := make([]byte, b.Payload)
 	return b.appendAll(ctx, b.Backlog, func(i int) (client.Draft, time.Time) {
 		return client.Draft{Timeline: b.backlogTimeline(i), Payload: payload}, time.Time{}
@@ -215,9 +205,12 @@ func (b *tailBench) measure(ctx context.Context, turn int, asked measure.Node) e
 		return err
 	}
 	defer tail.Close()
-	if err := b.subscribe(ctx, tail, &node); err != nil {
+	b.Say("%s: opening %d subscriptions", node.Endpoint, b.Subscriptions)
+	begin := time.Now()
+	if err := measure.FollowAll(ctx, tail, b.Subscriptions, b.liveTimeline); err != nil {
 		return err
 	}
+	node.Subscribed = time.Since(begin)
 	if node.With, err = b.ReadMemory(ctx, asked.HTTP); err != nil {
 		return err
 	}
@@ -231,7 +224,7 @@ func (b *tailBench) measure(ctx context.Context, turn int, asked measure.Node) e
 
 // catchUp follows the backlog from its beginning until all of it is delivered.
 func (b *tailBench) catchUp(ctx context.Context, c *client.Client, node *TailOnNode) error {
-	b.say("%s: catching up with %d messages", node.Endpoint, b.Backlog)
+	b.Say("%s: catching up with %d messages", node.Endpoint, b.Backlog)
 	tail, err := c.Tail()
 	if err != nil {
 		return err
@@ -245,10 +238,7 @@ func (b *tailBench) catchUp(ctx context.Context, c *client.Client, node *TailOnN
 	}
 	for got := 0; got < b.Backlog; {
 		event, err := tail.Next(ctx)
-		if err == nil {
-			err = event.Err
-		}
-		if err != nil {
+		if err = cmp.Or(err, event.Err); err != nil {
 			return fmt.Errorf("after %d of %d messages: %w", got, b.Backlog, err)
 		}
 		got += len(event.Messages)
@@ -261,37 +251,6 @@ func (b *tailBench) liveTimeline(i int) tidemark.TimelineID {
 	return tidemark.TimelineID(fmt.Sprintf("%s/live/%d", b.Prefix, i))
 }
 
-// subscribe follows all timelines from their ends on, and waits until each has caught up.
-func (b *tailBench) subscribe(ctx context.Context, tail *client.Tail, node *TailOnNode) error {
-	b.say("%s: opening %d subscriptions", node.Endpoint, b.Subscriptions)
-	begin := time.Now()
-	followed := make(chan error, 1)
-	go func() {
-		for i := range b.Subscriptions {
-			if _, err := tail.Follow(b.liveTimeline(i), client.FromNow()); err != nil {
-				followed <- err
-				return
-			}
-		}
-		followed <- nil
-	}()
-	caughtUp := make(map[*client.Subscription]bool, b.Subscriptions)
-	for len(caughtUp) < b.Subscriptions {
-		event, err := tail.Next(ctx)
-		if err == nil {
-			err = event.Err
-		}
-		if err != nil {
-			return err
-		}
-		if event.CaughtUp { // which comes again when the stream was interrupted
-			caughtUp[event.Subscription] = true
-		}
-	}
-	node.Subscribed = time.Since(begin)
-	return <-followed
-}
-
 // delivery is one append of the live phase. Times are relative to the start of the phase; 0 means
 // not yet.
 type delivery struct{ replied, delivered atomic.Int64 }
@@ -299,7 +258,7 @@ type delivery struct{ replied, delivered atomic.Int64 }
 // live appends at the rate, and waits until everything is delivered.
 func (b *tailBench) live(ctx context.Context, tail *client.Tail, node *TailOnNode, turn int) error {
 	n := max(int(b.Rate*b.Duration.Seconds()), 1)
-	b.say("%s: appending %d messages at %.0f a second", node.Endpoint, n, b.Rate)
+	b.Say("%s: appending %d messages at %.0f a second", node.Endpoint, n, b.Rate)
 	ctx, cancel := context.WithTimeout(ctx, b.Duration+settle)
 	defer cancel()
 	before, err := b.Sample(ctx)
@@ -370,10 +329,7 @@ func (b *tailBench) receive(
 ) error {
 	for got := 0; got < len(deliveries); {
 		event, err := tail.Next(ctx)
-		if err == nil {
-			err = event.Err
-		}
-		if err != nil {
+		if err = cmp.Or(err, event.Err); err != nil {
 			return fmt.Errorf("after %d of %d deliveries: %w", got, len(deliveries), err)
 		}
 		now := int64(time.Since(begin))

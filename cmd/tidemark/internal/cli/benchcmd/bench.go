@@ -81,29 +81,30 @@ func defaultPlan(warmup, duration time.Duration) measure.Plan {
 	return measure.Plan{Load: load.Load{Callers: 64, Warmup: warmup, Duration: duration}}
 }
 
-// completePlan adds the settings that are not flags of the benchmark itself.
-func completePlan(a *kit.App, plan *measure.Plan, target measure.Target) {
-	plan.Target, plan.Timeout, plan.Progress = target, a.Global.Timeout, benchProgress(a)
-}
-
 func benchProgress(a *kit.App) func(string) {
 	return func(text string) { fmt.Fprintln(a.Err, text) }
 }
 
-// runBench measures, and prints the report: its tables, all of it as JSON, or a line for each run.
-func runBench[R bench.Report, T any](
-	a *kit.App, cmd *cobra.Command, flags *benchFlags,
-	run func(context.Context, measure.Target) (R, error), runs func(R) []T,
-) error {
-	origin := measure.Origin{Version: a.Version, Command: commandLine(cmd), Started: time.Now()}
-	return withTarget(a, cmd, flags, func(ctx context.Context, target measure.Target) error {
-		report, err := run(ctx, target)
-		if err != nil {
-			return err
-		}
-		report.SetOrigin(origin)
-		return kit.PrintList(a, report, runs(report), func(t *kit.Table) { benchRows(t, report.Tables()) })
-	})
+// measures has a command run a benchmark, and adds the flags that choose the cluster. plan is that of cfg. The command
+// prints the report: its tables, all of it as JSON, or a line for each of runs.
+func measures[C any, R bench.Report, T any](
+	a *kit.App, cmd *cobra.Command, cfg *C, plan *measure.Plan,
+	benchmark func(context.Context, C) (R, error), runs func(R) []T,
+) {
+	var flags benchFlags
+	flags.register(cmd.Flags())
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		origin := measure.Origin{Version: a.Version, Command: commandLine(cmd), Started: time.Now()}
+		return withTarget(a, cmd, &flags, func(ctx context.Context, target measure.Target) error {
+			plan.Target, plan.Timeout, plan.Progress = target, a.Global.Timeout, benchProgress(a)
+			report, err := benchmark(ctx, *cfg)
+			if err != nil {
+				return err
+			}
+			report.SetOrigin(origin)
+			return kit.PrintList(a, report, runs(report), func(t *kit.Table) { benchRows(t, report.Tables()) })
+		})
+	}
 }
 
 // benchRows prints the tables one below the other.

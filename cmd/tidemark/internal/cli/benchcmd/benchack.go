@@ -1,19 +1,16 @@
 package benchcmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchAckCommand(a *kit.App) *cobra.Command {
 	cfg := bench.AckConfig{Plan: defaultPlan(2*time.Second, 10*time.Second)}
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "ack",
 		Short: "Measure acknowledgements: cursors a second, latency, what the nodes use",
@@ -23,16 +20,9 @@ open loops.`,
 		Example: `  tidemark bench ack --local 3 --callers 256
   tidemark bench ack --local 3 --items 20 --rate 1000`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			run := func(ctx context.Context, target measure.Target) (*bench.AckReport, error) {
-				completePlan(a, &cfg.Plan, target)
-				return bench.Ack(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.AckReport) []bench.AckMeasure { return r.Runs })
-		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Ack, func(r *bench.AckReport) []bench.AckMeasure { return r.Runs })
 	set := cmd.Flags()
-	flags.register(set)
 	planFlags(set, &cfg.Plan)
 	set.IntVar(&cfg.Timelines, "timelines", 1000, "timelines")
 	set.IntVar(&cfg.Messages, "messages", 100, "messages of each timeline")

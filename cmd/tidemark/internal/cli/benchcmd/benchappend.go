@@ -1,19 +1,16 @@
 package benchcmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchAppendCommand(a *kit.App) *cobra.Command {
 	cfg := bench.AppendConfig{Plan: defaultPlan(2*time.Second, 10*time.Second)}
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "append",
 		Short: "Measure appends: messages a second, latency, what the nodes use",
@@ -30,16 +27,9 @@ func benchAppendCommand(a *kit.App) *cobra.Command {
 		Example: `  tidemark bench append --local 3
   tidemark bench append --local 3 --modes sdk --rate 5000 --callers 1024`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			run := func(ctx context.Context, target measure.Target) (*bench.AppendReport, error) {
-				completePlan(a, &cfg.Plan, target)
-				return bench.Append(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.AppendReport) []bench.AppendMeasure { return r.Runs })
-		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Append, func(r *bench.AppendReport) []bench.AppendMeasure { return r.Runs })
 	set := cmd.Flags()
-	flags.register(set)
 	planFlags(set, &cfg.Plan)
 	set.StringSliceVar(&cfg.Modes, "modes", bench.AppendModes(), "`modes` to measure")
 	set.IntVar(&cfg.Timelines, "timelines", 1000, "timelines; each message goes to a random one")

@@ -1,7 +1,6 @@
 package benchcmd
 
 import (
-	"context"
 	"os"
 	"time"
 
@@ -9,12 +8,10 @@ import (
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchDevicesCommand(a *kit.App) *cobra.Command {
 	var cfg bench.DevicesConfig
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "devices",
 		Short: "Measure a gateway: memory of a device, broadcasts, pushes, a stampede",
@@ -31,19 +28,13 @@ The cluster must have no certificates. Each device takes one open file in its ga
 process that plays the devices of that gateway.`,
 		Example: "  tidemark bench devices --local 3 --devices 18000",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) (err error) {
-			if cfg.Binary, err = os.Executable(); err != nil {
-				return err
-			}
-			run := func(ctx context.Context, target measure.Target) (*bench.DevicesReport, error) {
-				cfg.Target, cfg.Progress = target, benchProgress(a)
-				return bench.Devices(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.DevicesReport) []bench.DevicesRun { return r.Runs })
+		PreRunE: func(*cobra.Command, []string) (err error) {
+			cfg.Binary, err = os.Executable()
+			return err
 		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Devices, func(r *bench.DevicesReport) []bench.DevicesRun { return r.Runs })
 	set := cmd.Flags()
-	flags.register(set)
 	set.IntVar(&cfg.Devices, "devices", 1000, "devices, each of another user")
 	set.IntVar(&cfg.Gateways, "gateways", 1, "gateways; with more than one, only memory and broadcasts are measured")
 	set.BoolVar(&cfg.TLS, "device-tls", false, "connect the devices by TLS")

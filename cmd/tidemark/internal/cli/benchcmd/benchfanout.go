@@ -1,20 +1,17 @@
 package benchcmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchFanOutCommand(a *kit.App) *cobra.Command {
 	cfg := bench.FanOutConfig{Plan: defaultPlan(time.Second, 10*time.Second)}
 	cfg.Callers = 16
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "fanout",
 		Short: "Measure fan-outs: entries of inboxes a second, and bytes of the Raft log",
@@ -24,16 +21,9 @@ the same entries by single appends to the inboxes. "tidemark bench --help" expla
 and open loops.`,
 		Example: "  tidemark bench fanout --local 3 --sets 10,100,500,5000",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			run := func(ctx context.Context, target measure.Target) (*bench.FanOutReport, error) {
-				completePlan(a, &cfg.Plan, target)
-				return bench.FanOut(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.FanOutReport) []bench.FanOutOfSet { return r.Sets })
-		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.FanOut, func(r *bench.FanOutReport) []bench.FanOutOfSet { return r.Sets })
 	set := cmd.Flags()
-	flags.register(set)
 	planFlags(set, &cfg.Plan)
 	set.IntSliceVar(&cfg.Sets, "sets", []int{10, 100, 500, 5000}, "`sizes` of the recipient sets, each at most 10000")
 	set.IntVar(&cfg.Groups, "groups", 1, "recipient sets of each size; each message goes to a random one")

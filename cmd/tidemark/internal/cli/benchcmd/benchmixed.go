@@ -1,7 +1,6 @@
 package benchcmd
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"time"
@@ -11,13 +10,10 @@ import (
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/testbed/imday"
-	"tidemark/testbed/measure"
 )
 
 func benchMixedCommand(a *kit.App) *cobra.Command {
 	cfg := bench.MixedConfig{Plan: defaultPlan(2*time.Second, 10*time.Second)}
-	var flags benchFlags
-	var mix map[string]int
 	cmd := &cobra.Command{
 		Use:   "mixed",
 		Short: "Measure a day of an instant messenger: all kinds of calls at once",
@@ -38,21 +34,13 @@ closed and open loops.`,
   tidemark bench mixed --local 3 --users 100000 --rate 3000 --callers 512 --duration 60s
   tidemark bench mixed --local 3 --mix direct=10,group=0,read=80,ack=10,sync=0`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			run := func(ctx context.Context, target measure.Target) (*bench.MixedReport, error) {
-				cfg.Mix = mix
-				completePlan(a, &cfg.Plan, target)
-				return bench.Mixed(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.MixedReport) []bench.MixedMeasure { return r.Runs })
-		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Mixed, func(r *bench.MixedReport) []bench.MixedMeasure { return r.Runs })
 	set := cmd.Flags()
-	flags.register(set)
 	planFlags(set, &cfg.Plan)
 	set.IntVar(&cfg.Users, "users", 10_000, "users, at most 1000000")
 	set.Uint64Var(&cfg.Seed, "seed", 1, "seed of the day")
-	set.StringToIntVar(&mix, "mix", imday.DefaultMix(), "percentage of each `kind` of operation")
+	set.StringToIntVar((*map[string]int)(&cfg.Mix), "mix", imday.DefaultMix(), "percentage of each `kind` of operation")
 	// The library writes the map in a random order, which would make the man page differ from build to build.
 	defaults := set.Lookup("mix")
 	shares := strings.Split(strings.Trim(defaults.DefValue, "[]"), ",")

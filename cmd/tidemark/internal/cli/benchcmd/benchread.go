@@ -1,19 +1,16 @@
 package benchcmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchReadCommand(a *kit.App) *cobra.Command {
 	cfg := bench.ReadConfig{Plan: defaultPlan(time.Second, 5*time.Second)}
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "read",
 		Short: "Measure reads of pages: at each level, on the leader and on a follower",
@@ -23,16 +20,9 @@ on the leader and on a follower. "tidemark bench --help" explains closed and ope
 		Example: `  tidemark bench read --local 3 --callers 64
   tidemark bench read --local 3 --modes newest --levels local,linearizable --rate 2000`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			run := func(ctx context.Context, target measure.Target) (*bench.ReadReport, error) {
-				completePlan(a, &cfg.Plan, target)
-				return bench.Read(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.ReadReport) []bench.ReadMeasure { return r.Runs })
-		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Read, func(r *bench.ReadReport) []bench.ReadMeasure { return r.Runs })
 	set := cmd.Flags()
-	flags.register(set)
 	planFlags(set, &cfg.Plan)
 	set.StringSliceVar(&cfg.Modes, "modes", bench.ReadModes(), "`modes` to measure")
 	set.StringSliceVar(&cfg.Levels, "levels", bench.Levels(), "`consistencies` to measure")

@@ -1,19 +1,16 @@
 package benchcmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchSearchCommand(a *kit.App) *cobra.Command {
 	cfg := bench.SearchConfig{Plan: defaultPlan(time.Second, 30*time.Second)}
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "search FILE",
 		Short: "Measure search: building the index, queries, and lag",
@@ -24,17 +21,10 @@ Then append at --rate, and measure the time from an append until a query finds i
 The words of the queries come from random places of the export, so many are frequent ones.`,
 		Example: "  tidemark bench search --local 3 testdata/irc-sample.jsonl.gz",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			cfg.Chat = args[0]
-			run := func(ctx context.Context, target measure.Target) (*bench.SearchReport, error) {
-				completePlan(a, &cfg.Plan, target)
-				return bench.Search(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.SearchReport) []bench.SearchRun { return r.Runs })
-		},
+		PreRun:  func(_ *cobra.Command, args []string) { cfg.Chat = args[0] },
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Search, func(r *bench.SearchReport) []bench.SearchRun { return r.Runs })
 	set := cmd.Flags()
-	flags.register(set)
 	set.IntVar(&cfg.Messages, "messages", 1_000_000, "messages in the index")
 	set.IntVar(&cfg.Timelines, "timelines", 1000, "timelines")
 	set.IntVar(&cfg.Callers, "callers", 1, "queries in flight")

@@ -1,20 +1,17 @@
 package benchcmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchSyncCommand(a *kit.App) *cobra.Command {
 	cfg := bench.SyncConfig{Plan: defaultPlan(time.Second, 5*time.Second)}
 	cfg.Callers = 16
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "sync",
 		Short: "Measure syncs: devices that come back and ask what is new",
@@ -25,16 +22,9 @@ measured on the leader and on a follower. An answer without all news is a failur
 		Example: `  tidemark bench sync --local 3
   tidemark bench sync --local 3 --timelines 10000 --messages 20 --positions 10000 --changed 50 --levels session`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			run := func(ctx context.Context, target measure.Target) (*bench.SyncReport, error) {
-				completePlan(a, &cfg.Plan, target)
-				return bench.Sync(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.SyncReport) []bench.SyncMeasure { return r.Runs })
-		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Sync, func(r *bench.SyncReport) []bench.SyncMeasure { return r.Runs })
 	set := cmd.Flags()
-	flags.register(set)
 	planFlags(set, &cfg.Plan)
 	set.StringSliceVar(&cfg.Levels, "levels", bench.Levels(), "`consistencies` to measure")
 	set.IntVar(&cfg.Timelines, "timelines", 5000, "timelines")

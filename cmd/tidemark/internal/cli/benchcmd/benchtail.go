@@ -1,19 +1,16 @@
 package benchcmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
-	"tidemark/testbed/measure"
 )
 
 func benchTailCommand(a *kit.App) *cobra.Command {
 	var cfg bench.TailConfig
-	var flags benchFlags
 	cmd := &cobra.Command{
 		Use:   "tail",
 		Short: "Measure tails: memory of a subscription, latency of delivery, speed of catching up",
@@ -26,16 +23,9 @@ func benchTailCommand(a *kit.App) *cobra.Command {
 		Example: `  tidemark bench tail --endpoints 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420 --subscriptions 100000
   tidemark bench tail --local 3 --rate 1000 --duration 30s`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			run := func(ctx context.Context, target measure.Target) (*bench.TailReport, error) {
-				cfg.Target, cfg.Progress = target, benchProgress(a)
-				return bench.Tail(ctx, cfg)
-			}
-			return runBench(a, cmd, &flags, run, func(r *bench.TailReport) []bench.TailOnNode { return r.Nodes })
-		},
 	}
+	measures(a, cmd, &cfg, &cfg.Plan, bench.Tail, func(r *bench.TailReport) []bench.TailOnNode { return r.Nodes })
 	set := cmd.Flags()
-	flags.register(set)
 	set.IntVar(&cfg.Subscriptions, "subscriptions", 10_000, "subscriptions on the stream, at most 100000")
 	set.Float64Var(&cfg.Rate, "rate", 1000, "appends that start per second")
 	set.DurationVar(&cfg.Duration, "duration", 10*time.Second, "how long appends start")
