@@ -3,9 +3,8 @@ package report
 import (
 	"bytes"
 	"os"
-	"time"
-
 	"strings"
+	"time"
 
 	"tidemark/jepsen/checker"
 	"tidemark/testbed/plot"

@@ -3,9 +3,8 @@ package workload
 import (
 	"context"
 	"errors"
-	"time"
-
 	"slices"
+	"time"
 
 	"tidemark"
 	"tidemark/client"

@@ -10,13 +10,11 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"golang.org/x/sys/unix"
-
-	"sync/atomic"
-
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sys/unix"
 
 	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/report"
