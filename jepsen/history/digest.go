@@ -31,3 +31,23 @@ func FirstBadDigest(previous tidemark.Digest, messages []tidemark.Message) uint6
 	}
 	return 0
 }
+
+// SeenOf returns what is recorded of a message.
+func SeenOf(m *tidemark.Message) Seen {
+	seen := Seen{
+		SeqID: uint64(m.SeqID), MessageID: string(m.ID), Content: ContentOf(&m.Draft), Digest: m.Digest.String(),
+		ServerTime: int64(m.ServerTime),
+	}
+	if m.Source != nil {
+		seen.Source = &Source{Timeline: string(m.Source.Timeline), SeqID: uint64(m.Source.SeqID)}
+	}
+	if r := m.Revision; r != nil {
+		seen.Revision = &SeenRevision{SeqID: uint64(r.SeqID), Number: r.Number, Redacted: r.Redacted}
+	}
+	if r := m.Revises; r != nil {
+		seen.Revises = &SeenRevision{
+			SeqID: uint64(r.SeqID), Number: r.Number, Redacted: r.Redacted, Superseded: r.Superseded,
+		}
+	}
+	return seen
+}

@@ -399,21 +399,7 @@ func showPage(op *history.Operation, page *query.Page) {
 
 // seenOf is what is recorded of a message.
 func seenOf(m *tidemark.Message) history.Seen {
-	id, _, _ := strings.Cut(string(m.ID), attemptMark)
-	seen := history.Seen{
-		SeqID: uint64(m.SeqID), MessageID: id, Content: history.ContentOf(&m.Draft), Digest: m.Digest.String(),
-		ServerTime: int64(m.ServerTime),
-	}
-	if m.Source != nil {
-		seen.Source = &history.Source{Timeline: string(m.Source.Timeline), SeqID: uint64(m.Source.SeqID)}
-	}
-	if r := m.Revision; r != nil {
-		seen.Revision = &history.SeenRevision{SeqID: uint64(r.SeqID), Number: r.Number, Redacted: r.Redacted}
-	}
-	if r := m.Revises; r != nil {
-		seen.Revises = &history.SeenRevision{
-			SeqID: uint64(r.SeqID), Number: r.Number, Redacted: r.Redacted, Superseded: r.Superseded,
-		}
-	}
+	seen := history.SeenOf(m)
+	seen.MessageID, _, _ = strings.Cut(seen.MessageID, attemptMark)
 	return seen
 }

@@ -121,26 +121,13 @@ func seenOf(m *client.Message) (history.Seen, tidemark.Message) {
 	// A client time that is out of range leaves the words empty; the content is then
 	// no one's, and is found.
 	draft, _ := m.Draft.Tidemark()
-	serverTime := m.ServerTime.UnixNano()
-	seen := history.Seen{
-		SeqID: uint64(m.SeqID), MessageID: string(m.ID), Content: history.ContentOf(&draft),
-		Digest: m.Digest.String(), ServerTime: serverTime,
+	words := tidemark.Message{
+		Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(m.ServerTime.UnixNano()), Digest: m.Digest,
+		Source: m.Source, Revision: m.Revision, Revises: m.Revises,
 	}
-	if m.Source != nil {
-		seen.Source = &history.Source{Timeline: string(m.Source.Timeline), SeqID: uint64(m.Source.SeqID)}
-	}
-	if r := m.Revision; r != nil {
-		seen.Revision = &history.SeenRevision{SeqID: uint64(r.SeqID), Number: r.Number, Redacted: r.Redacted}
-	}
-	if r := m.Revises; r != nil {
-		seen.Revises = &history.SeenRevision{
-			SeqID: uint64(r.SeqID), Number: r.Number, Redacted: r.Redacted, Superseded: r.Superseded,
-		}
-	}
-	return seen, tidemark.Message{
-		Draft: draft, SeqID: m.SeqID, ServerTime: tidemark.Time(serverTime), Digest: m.Digest, Source: m.Source,
-		Revision: m.Revision, Revises: m.Revises,
-	}
+	seen := history.SeenOf(&words)
+	seen.MessageID = string(m.ID) // the draft may be empty
+	return seen, words
 }
 
 // get reads one message by its SeqID, and getByID by its message id.
