@@ -134,6 +134,8 @@ func TestSearchNeedsNoServerOfOtherTimelines(t *testing.T) {
 		other.Stop()
 		if f := d.ask(`"search": {"prefix": "a/"}`); len(f.GetSearch().GetHits()) != 2 {
 			t.Errorf("the two servers of a prefix find %v", f)
+		} else if got := f.GetSearch().GetIndexedPrefix(); got != "a/" {
+			t.Errorf("the servers of a/1 and a/2 together have the prefix %q", got)
 		}
 		const unanswered = `"prefix": "c/", "query": "hang"`
 		for _, fields := range []string{`"prefix": "b"`, `"prefix": "b/1"`, `"timeline": "b/1"`, unanswered} {

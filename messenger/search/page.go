@@ -44,7 +44,7 @@ func (s *selection) sorted() []rank {
 
 // Merge returns one page from the answers of several servers to the same request. Its token continues on all of
 // them. The prefixes of the servers must not overlap, or the total counts a hit twice.
-// The narrowest window gives IndexedSince.
+// The narrowest window gives IndexedSince, and IndexedPrefix is what the prefixes of all servers begin with.
 func Merge(request *pb.SearchRequest, answers ...*pb.SearchResponse) *pb.SearchResponse {
 	return searchrank.Merge(request, answers...)
 }

@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
@@ -87,7 +88,11 @@ func Merge(request *pb.SearchRequest, answers ...*pb.SearchResponse) *pb.SearchR
 		return answers[0]
 	}
 	merged, more := &pb.SearchResponse{Total: new(uint64(0))}, false
-	for _, answer := range answers {
+	for i, answer := range answers {
+		if i == 0 {
+			merged.IndexedPrefix = answer.GetIndexedPrefix()
+		}
+		merged.IndexedPrefix = sharedPrefix(merged.IndexedPrefix, answer.GetIndexedPrefix())
 		merged.Hits = append(merged.Hits, answer.GetHits()...)
 		more = more || answer.GetNextPageToken() != ""
 		merged.Rebuilding = merged.Rebuilding || answer.GetRebuilding()
@@ -115,4 +120,13 @@ func Merge(request *pb.SearchRequest, answers ...*pb.SearchResponse) *pb.SearchR
 		merged.NextPageToken = rankOf(merged.Hits[n-1]).Token()
 	}
 	return merged
+}
+
+// sharedPrefix returns the characters with which both texts begin.
+func sharedPrefix(a, b string) string {
+	for !strings.HasPrefix(b, a) {
+		_, size := utf8.DecodeLastRuneInString(a)
+		a = a[:len(a)-size]
+	}
+	return a
 }
