@@ -143,27 +143,14 @@ func (a *Access) change(ctx context.Context, request *pb.ChangeAccessRequest) (A
 // the grants of that subject, the key with that name, or the records of that principal. An error ends the
 // sequence.
 func (a *Access) Records(ctx context.Context, kind pb.AccessKind, owner string) iter.Seq2[*pb.AccessRecord, error] {
-	return func(yield func(*pb.AccessRecord, error) bool) {
-		request := &pb.ListAccessRequest{Kind: kind, Owner: owner, PageSize: tidemark.MaxListItems}
-		for {
-			reply, err := do(ctx, a.c, call{name: "ListAccess", request: request},
-				func(ctx context.Context, node *endpoint) (*pb.ListAccessResponse, error) {
-					return node.access.ListAccess(ctx, request)
-				})
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			for _, record := range reply.GetRecords() {
-				if !yield(record, nil) {
-					return
-				}
-			}
-			if request.PageToken = reply.GetNextPageToken(); request.PageToken == "" {
-				return
-			}
-		}
-	}
+	return paged(Linearizable(), func(token string, _ Consistency) (listPage[*pb.AccessRecord], error) {
+		request := &pb.ListAccessRequest{Kind: kind, Owner: owner, PageSize: tidemark.MaxListItems, PageToken: token}
+		reply, err := do(ctx, a.c, call{name: "ListAccess", request: request},
+			func(ctx context.Context, node *endpoint) (*pb.ListAccessResponse, error) {
+				return node.access.ListAccess(ctx, request)
+			})
+		return listPage[*pb.AccessRecord]{items: reply.GetRecords(), next: reply.GetNextPageToken()}, err
+	})
 }
 
 // WhoAmI returns who the cluster takes this client for.

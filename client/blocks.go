@@ -35,9 +35,5 @@ func (c *Client) ListBlocks(
 	if err != nil {
 		return tidemark.Blocks{}, err
 	}
-	blocks := tidemark.Blocks{Version: reply.GetVersion()}
-	for _, blocked := range reply.GetUsers() {
-		blocks.Users = append(blocks.Users, tidemark.Principal(blocked))
-	}
-	return blocks, nil
+	return tidemark.Blocks{Version: reply.GetVersion(), Users: ids[tidemark.Principal](reply.GetUsers())}, nil
 }

@@ -312,7 +312,7 @@ func changeOf(c *changesReplyChange) (change Change, err error) {
 	change.Actor = tidemark.Principal(c.GetActor())
 	change.InboxCount = int(c.GetInboxCount())
 	if len(c.GetInboxes()) > 0 {
-		change.inboxes = new(inboxEntriesOf(c.GetInboxes()))
+		change.inboxes = new(convert(c.GetInboxes(), inboxEntryOf))
 	}
 	if c.appended != nil {
 		change.Kind, change.SeqID, change.Message = tidemark.ChangeAppended, c.appended.SeqID, c.appended

@@ -155,25 +155,11 @@ func (s *Cluster) ResetClock(ctx context.Context) (*pb.ResetClockResponse, error
 
 // UserErasures yields the erasures of users that have not ended, the oldest first. It needs the verb audit.
 func (s *Cluster) UserErasures(ctx context.Context) iter.Seq2[*pb.RunningUserErasure, error] {
-	return func(yield func(*pb.RunningUserErasure, error) bool) {
-		kind := call{name: "ListUserErasures"}
-		for request := (&pb.ListUserErasuresRequest{}); ; {
-			reply, err := operate(ctx, s, kind, pb.ClusterServiceClient.ListUserErasures, request)
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			for _, erasure := range reply.GetErasures() {
-				if !yield(erasure, nil) {
-					return
-				}
-			}
-			if reply.GetNextPageToken() == "" {
-				return
-			}
-			request = &pb.ListUserErasuresRequest{PageToken: reply.GetNextPageToken()}
-		}
-	}
+	return paged(Linearizable(), func(token string, _ Consistency) (listPage[*pb.RunningUserErasure], error) {
+		kind, request := call{name: "ListUserErasures"}, &pb.ListUserErasuresRequest{PageToken: token}
+		reply, err := operate(ctx, s, kind, pb.ClusterServiceClient.ListUserErasures, request)
+		return listPage[*pb.RunningUserErasure]{items: reply.GetErasures(), next: reply.GetNextPageToken()}, err
+	})
 }
 
 // TakeSnapshot makes the state of the node that answers durable and truncates its log. It returns

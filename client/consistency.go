@@ -78,9 +78,7 @@ func (c *Client) requestConsistency(given ...Consistency) *pb.Consistency {
 	}
 }
 
-// atLeast shows everything up to the position with the token. A listing uses it for every page
-// after the first: it began with the first page, so later pages need not show more than that one,
-// and the leader is not asked again.
+// atLeast shows everything up to the position with the token.
 func atLeast(token []byte) *pb.Consistency {
 	return &pb.Consistency{Level: &pb.Consistency_Session_{Session: &pb.Consistency_Session{Position: token}}}
 }

@@ -208,30 +208,19 @@ func (c *Client) listCursors(ctx context.Context, request *pb.ListCursorsRequest
 func (c *Client) cursors(
 	ctx context.Context, first *pb.ListCursorsRequest, opts []ListOption,
 ) iter.Seq2[Cursor, error] {
-	chosen := c.options.applyList(first, opts)
-	return func(yield func(Cursor, error) bool) {
+	return paged(c.options.applyList(first, opts), func(token string, at Consistency) (listPage[Cursor], error) {
 		request := proto.CloneOf(first)
-		request.PageSize = tidemark.MaxListItems
-		request.Consistency = c.requestConsistency(chosen)
-		for {
-			reply, err := c.listCursors(ctx, request)
-			if err != nil {
-				yield(Cursor{}, err)
-				return
+		request.PageSize, request.PageToken = tidemark.MaxListItems, token
+		request.Consistency = c.requestConsistency(at)
+		reply, err := c.listCursors(ctx, request)
+		cursors := cursorsOf(reply.GetCursors())
+		for i, given := range reply.GetCursors() {
+			if cursors[i].Preview, err = previewOf(given.GetPreview()); err != nil {
+				return listPageOf(reply, cursors[:i]), err
 			}
-			for _, given := range reply.GetCursors() {
-				cursor := cursorOf(given)
-				cursor.Preview, err = previewOf(given.GetPreview())
-				if !yield(cursor, err) || err != nil {
-					return
-				}
-			}
-			if request.PageToken = reply.GetNextPageToken(); request.PageToken == "" {
-				return
-			}
-			request.Consistency = atLeast(reply.GetPosition())
 		}
-	}
+		return listPageOf(reply, cursors), err
+	})
 }
 
 func cursorsOf(cursors []*pb.Cursor) []Cursor {

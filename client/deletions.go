@@ -13,29 +13,14 @@ import (
 func (c *Client) KeptDeletions(
 	ctx context.Context, timeline tidemark.TimelineID, consistency ...Consistency,
 ) iter.Seq2[tidemark.KeptDeletion, error] {
-	return func(yield func(tidemark.KeptDeletion, error) bool) {
-		request := &pb.ListParticipantsRequest{
+	first := c.options.chosen(consistency)
+	return paged(first, func(token string, at Consistency) (listPage[tidemark.KeptDeletion], error) {
+		reply, err := c.listParticipants(ctx, &pb.ListParticipantsRequest{
 			By: &pb.ListParticipantsRequest_Timeline{Timeline: string(timeline)}, KeptDeletions: true,
-			PageSize: tidemark.MaxListItems, Consistency: c.requestConsistency(consistency...),
-		}
-		for {
-			kind := call{name: "ListParticipants"}
-			reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.ListParticipants, request)
-			if err != nil {
-				yield(tidemark.KeptDeletion{}, err)
-				return
-			}
-			for _, d := range reply.GetKeptDeletions() {
-				if !yield(keptDeletionOf(d), nil) {
-					return
-				}
-			}
-			if request.PageToken = reply.GetNextPageToken(); request.PageToken == "" {
-				return
-			}
-			request.Consistency = atLeast(reply.GetPosition())
-		}
-	}
+			PageSize: tidemark.MaxListItems, PageToken: token, Consistency: c.requestConsistency(at),
+		})
+		return listPageOf(reply, convert(reply.GetKeptDeletions(), keptDeletionOf)), err
+	})
 }
 
 func keptDeletionOf(d *pb.KeptDeletion) tidemark.KeptDeletion {

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -137,28 +138,12 @@ func (c *Client) UpdateDialogs(
 // Dialogs yields the dialogs of a user: the pinned ones, then the others, each by latest activity. One that moves up
 // during the iteration may be missing; [Client.SyncDialogs] misses none. An error ends the sequence.
 func (c *Client) Dialogs(ctx context.Context, user tidemark.Principal, opts ...DialogOption) iter.Seq2[Dialog, error] {
-	return func(yield func(Dialog, error) bool) {
-		o := c.options.applyDialogs(opts)
-		if o.pageSize == 0 {
-			o.pageSize = tidemark.MaxListItems
-		}
-		for token := ""; ; {
-			page, err := c.listDialogs(ctx, user, token, &o)
-			if err != nil {
-				yield(Dialog{}, err)
-				return
-			}
-			for _, dialog := range page.Dialogs {
-				if !yield(dialog, nil) {
-					return
-				}
-			}
-			if token = page.NextPageToken; token == "" {
-				return
-			}
-			o.consistency = SessionAt(page.Position)
-		}
-	}
+	o := c.options.applyDialogs(opts)
+	o.pageSize = cmp.Or(o.pageSize, tidemark.MaxListItems)
+	return paged(o.consistency, func(token string, at Consistency) (listPage[Dialog], error) {
+		page, err := c.listDialogs(ctx, user, token, o, at)
+		return listPage[Dialog]{page.Dialogs, page.NextPageToken, page.Position}, err
+	})
 }
 
 // ListDialogs returns one page of what [Client.Dialogs] yields, and the user's totals. pageToken is empty for the
@@ -166,11 +151,12 @@ func (c *Client) Dialogs(ctx context.Context, user tidemark.Principal, opts ...D
 func (c *Client) ListDialogs(
 	ctx context.Context, user tidemark.Principal, pageToken string, opts ...DialogOption,
 ) (DialogPage, error) {
-	return c.listDialogs(ctx, user, pageToken, new(c.options.applyDialogs(opts)))
+	o := c.options.applyDialogs(opts)
+	return c.listDialogs(ctx, user, pageToken, o, o.consistency)
 }
 
 func (c *Client) listDialogs(
-	ctx context.Context, user tidemark.Principal, pageToken string, o *dialogOptions,
+	ctx context.Context, user tidemark.Principal, pageToken string, o dialogOptions, at Consistency,
 ) (DialogPage, error) {
 	if o.pageSize < 0 || o.pageSize > tidemark.MaxListItems {
 		return DialogPage{}, tidemark.Invalid("page_size", "must be 0 to %d; it is %d",
@@ -178,7 +164,7 @@ func (c *Client) listDialogs(
 	}
 	request := &pb.ListDialogsRequest{
 		User: string(user), Prefix: o.prefix, PageSize: uint32(o.pageSize), PageToken: pageToken,
-		Consistency: c.requestConsistency(o.consistency), WithPreviews: o.previews, WithHidden: o.hidden,
+		Consistency: c.requestConsistency(at), WithPreviews: o.previews, WithHidden: o.hidden,
 	}
 	ctx = atOneNode(ctx, string(user))
 	reply, err := ask(ctx, c, call{name: "ListDialogs"}, pb.TimelineServiceClient.ListDialogs, request)
@@ -214,14 +200,11 @@ func (c *Client) SyncDialogs(
 	if err != nil {
 		return DialogChanges{}, err
 	}
-	changes := DialogChanges{
+	return DialogChanges{
 		Dialogs: dialogs, FromStart: reply.GetFromStart(), More: reply.GetHasMore(), Token: reply.GetSyncToken(),
 		Totals: totalsOf(reply.GetTotals()), Position: positionOf(reply), BlocksVersion: reply.BlocksVersion,
-	}
-	for _, timeline := range reply.GetRemoved() {
-		changes.Removed = append(changes.Removed, tidemark.TimelineID(timeline))
-	}
-	return changes, nil
+		Removed: ids[tidemark.TimelineID](reply.GetRemoved()),
+	}, nil
 }
 
 // GetUnread returns the unread totals of up to 1,000 users, and their progress in up to 4,000 timelines together, in
@@ -237,7 +220,7 @@ func (c *Client) GetUnread(
 	for _, q := range users {
 		request.Users = append(request.Users, &pb.UnreadQuery{
 			User: string(q.User), Timelines: names(q.Timelines), WithoutTotals: q.WithoutTotals,
-			WithStored: q.WithStored, Messages: placesOf(q.Messages),
+			WithStored: q.WithStored, Messages: convert(q.Messages, toMessagePlace),
 		})
 	}
 	ctx = atOneNode(ctx, "") // A user comes in calls with different others.
@@ -248,9 +231,7 @@ func (c *Client) GetUnread(
 	answers := make([]tidemark.UserUnread, len(reply.GetUsers()))
 	for i, u := range reply.GetUsers() {
 		answers[i] = tidemark.UserUnread{User: tidemark.Principal(u.GetUser()), Totals: totalsOf(u.GetTotals())}
-		for _, p := range u.GetTimelines() {
-			answers[i].Timelines = append(answers[i].Timelines, progressOf(p))
-		}
+		answers[i].Timelines = convert(u.GetTimelines(), progressOf)
 		for _, attention := range u.GetMessages() {
 			answers[i].Messages = append(answers[i].Messages, tidemark.Attention(attention))
 		}
@@ -258,11 +239,8 @@ func (c *Client) GetUnread(
 	return answers, nil
 }
 
-func placesOf(messages []tidemark.MessagePlace) (places []*pb.MessagePlace) {
-	for _, m := range messages {
-		places = append(places, &pb.MessagePlace{Timeline: string(m.Timeline), SeqId: uint64(m.SeqID)})
-	}
-	return places
+func toMessagePlace(m tidemark.MessagePlace) *pb.MessagePlace {
+	return &pb.MessagePlace{Timeline: string(m.Timeline), SeqId: uint64(m.SeqID)}
 }
 
 // atOneNode sends the reads with one name to the node that has cached their totals and order. It keeps an affinity

@@ -90,7 +90,7 @@ func explainedUserOf(u *pb.ExplainedUser) *ExplainedUser {
 	}
 	user := &ExplainedUser{Reach: tidemark.Reach(u.GetReach()), First: tidemark.SeqID(u.GetFirstSeqId())}
 	if u.GetInbox() != nil {
-		user.Inbox = &inboxEntriesOf([]*pb.InboxEntry{u.GetInbox()})[0]
+		user.Inbox = new(inboxEntryOf(u.GetInbox()))
 	}
 	return user
 }
@@ -114,11 +114,9 @@ func (c *Client) explain(ctx context.Context, request *pb.ExplainRequest) (Expla
 			AppliedIndex:   reply.GetAppliedIndex(),
 			PushedTo:       reply.GetPushedTo(),
 			Truncated:      reply.GetTruncated(),
-			Inboxes:        inboxEntriesOf(reply.GetInboxes()),
+			Inboxes:        convert(reply.GetInboxes(), inboxEntryOf),
+			Cursors:        convert(reply.GetCursors(), cursorOf),
 			User:           explainedUserOf(reply.GetUser()),
-		}
-		for _, cursor := range reply.GetCursors() {
-			e.Cursors = append(e.Cursors, cursorOf(cursor))
 		}
 		for _, replica := range reply.GetReplicas() {
 			e.Replicas = append(e.Replicas, Replica{

@@ -2,6 +2,7 @@ package client
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -257,19 +258,25 @@ func embeddedMessage(m *pb.Message) (*Message, error) {
 	return new(messageOf(decoded)), err
 }
 
-func names[ID ~string](ids []ID) []string {
-	out := make([]string, len(ids))
-	for i, id := range ids {
-		out[i] = string(id)
+// convert returns the result of f for each item, or nil if there are none.
+func convert[From, To any](items []From, f func(From) To) []To {
+	converted := slices.Grow([]To(nil), len(items))
+	for _, item := range items {
+		converted = append(converted, f(item))
 	}
-	return out
+	return converted
 }
 
-func numbers(seqs []tidemark.SeqID) (out []uint64) {
-	for _, seq := range seqs {
-		out = append(out, uint64(seq))
-	}
-	return out
+func names[ID ~string](ids []ID) []string {
+	return convert(ids, func(id ID) string { return string(id) })
+}
+
+func ids[ID ~string](names []string) []ID {
+	return convert(names, func(name string) ID { return ID(name) })
+}
+
+func numbers(seqs []tidemark.SeqID) []uint64 {
+	return convert(seqs, func(seq tidemark.SeqID) uint64 { return uint64(seq) })
 }
 
 func timelineOf(t *pb.Timeline) Timeline {
@@ -321,15 +328,12 @@ func timeOr(t *timestamppb.Timestamp, absent tidemark.Time) tidemark.Time {
 	return tidemark.Time(t.AsTime().UnixNano())
 }
 
-func inboxEntriesOf(given []*pb.InboxEntry) (entries []tidemark.InboxEntry) {
-	for _, entry := range given {
-		entries = append(entries, tidemark.InboxEntry{
-			Inbox: tidemark.TimelineID(entry.GetInbox()),
-			SeqID: tidemark.SeqID(entry.GetSeqId()),
-			Gone:  entry.GetGone(),
-		})
+func inboxEntryOf(entry *pb.InboxEntry) tidemark.InboxEntry {
+	return tidemark.InboxEntry{
+		Inbox: tidemark.TimelineID(entry.GetInbox()),
+		SeqID: tidemark.SeqID(entry.GetSeqId()),
+		Gone:  entry.GetGone(),
 	}
-	return entries
 }
 
 func digestOf(b []byte) (digest tidemark.Digest) {

@@ -61,9 +61,7 @@ func (c *Client) SetParticipants(
 			MarkRead: join.MarkRead,
 		})
 	}
-	for _, user := range change.Remove {
-		request.Remove = append(request.Remove, string(user))
-	}
+	request.Remove = names(change.Remove)
 	var o participantsOptions
 	for _, option := range opts {
 		option(&o)
@@ -105,7 +103,7 @@ func (c *Client) Conversation(
 		By: &pb.ListParticipantsRequest_Timeline{Timeline: string(timeline)}, PageSize: 1,
 		Consistency: c.requestConsistency(consistency...),
 	}
-	reply, err := ask(ctx, c, call{name: "ListParticipants"}, pb.TimelineServiceClient.ListParticipants, request)
+	reply, err := c.listParticipants(ctx, request)
 	return conversationOf(reply.GetConversation()), err
 }
 
@@ -127,30 +125,20 @@ func (c *Client) Participations(
 }
 
 func (c *Client) participants(
-	ctx context.Context, first *pb.ListParticipantsRequest, consistency []Consistency,
+	ctx context.Context, first *pb.ListParticipantsRequest, given []Consistency,
 ) iter.Seq2[tidemark.Participant, error] {
-	return func(yield func(tidemark.Participant, error) bool) {
-		request := &pb.ListParticipantsRequest{
-			By: first.GetBy(), PageSize: tidemark.MaxListItems, Consistency: c.requestConsistency(consistency...),
-		}
-		for {
-			kind := call{name: "ListParticipants"}
-			reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.ListParticipants, request)
-			if err != nil {
-				yield(tidemark.Participant{}, err)
-				return
-			}
-			for _, p := range reply.GetParticipants() {
-				if !yield(participantOf(p), nil) {
-					return
-				}
-			}
-			if request.PageToken = reply.GetNextPageToken(); request.PageToken == "" {
-				return
-			}
-			request.Consistency = atLeast(reply.GetPosition())
-		}
-	}
+	return paged(c.options.chosen(given), func(token string, at Consistency) (listPage[tidemark.Participant], error) {
+		reply, err := c.listParticipants(ctx, &pb.ListParticipantsRequest{
+			By: first.GetBy(), PageSize: tidemark.MaxListItems, PageToken: token, Consistency: c.requestConsistency(at),
+		})
+		return listPageOf(reply, convert(reply.GetParticipants(), participantOf)), err
+	})
+}
+
+func (c *Client) listParticipants(
+	ctx context.Context, request *pb.ListParticipantsRequest,
+) (*pb.ListParticipantsResponse, error) {
+	return ask(ctx, c, call{name: "ListParticipants"}, pb.TimelineServiceClient.ListParticipants, request)
 }
 
 func conversationOf(c *pb.Conversation) tidemark.Conversation {

@@ -80,16 +80,13 @@ func (c *Client) setPolicy(
 	if err := p.Validate(); err != nil {
 		return nil, err
 	}
-	request := &pb.SetPolicyRequest{Policy: toPolicy(p), DryRun: dryRun}
-	for _, other := range more {
-		request.TogetherWith = append(request.TogetherWith, toPolicy(other))
-	}
+	request := &pb.SetPolicyRequest{Policy: toPolicy(p), DryRun: dryRun, TogetherWith: convert(more, toPolicy)}
 	kind := call{name: "SetPolicy", write: !dryRun, repeatable: true}
 	return ask(ctx, c, kind, pb.TimelineServiceClient.SetPolicy, request)
 }
 
 func toPolicy(p tidemark.Policy) *pb.Policy {
-	policy := &pb.Policy{
+	return &pb.Policy{
 		Prefix:                p.Prefix,
 		Exact:                 p.Exact,
 		Partial:               p.Partial,
@@ -103,26 +100,19 @@ func toPolicy(p tidemark.Policy) *pb.Policy {
 		CompactRevisionsAfter: optionalDuration(p.CompactRevisionsAfter),
 		ArchiveAfter:          optionalDuration(p.ArchiveAfter),
 		KeepHot:               p.KeepHot,
+		AckedBy:               names(p.AckedBy),
 	}
-	for _, reader := range p.AckedBy {
-		policy.AckedBy = append(policy.AckedBy, string(reader))
-	}
-	return policy
 }
 
 // Policies returns all retention policies, in byte order of their prefixes.
 func (c *Client) Policies(ctx context.Context, consistency ...Consistency) ([]tidemark.Policy, error) {
 	request := &pb.ListPoliciesRequest{Consistency: c.requestConsistency(consistency...)}
 	reply, err := ask(ctx, c, call{name: "ListPolicies"}, pb.TimelineServiceClient.ListPolicies, request)
-	var policies []tidemark.Policy
-	for _, p := range reply.GetPolicies() {
-		policies = append(policies, policyOf(p))
-	}
-	return policies, err
+	return convert(reply.GetPolicies(), policyOf), err
 }
 
 func policyOf(p *pb.Policy) tidemark.Policy {
-	policy := tidemark.Policy{
+	return tidemark.Policy{
 		Prefix:                p.GetPrefix(),
 		Exact:                 p.GetExact(),
 		Partial:               p.GetPartial(),
@@ -136,11 +126,8 @@ func policyOf(p *pb.Policy) tidemark.Policy {
 		CompactRevisionsAfter: durationOf(p.GetCompactRevisionsAfter()),
 		ArchiveAfter:          durationOf(p.GetArchiveAfter()),
 		KeepHot:               p.GetKeepHot(),
+		AckedBy:               ids[tidemark.ReaderID](p.GetAckedBy()),
 	}
-	for _, reader := range p.GetAckedBy() {
-		policy.AckedBy = append(policy.AckedBy, tidemark.ReaderID(reader))
-	}
-	return policy
 }
 
 // durationOf truncates to milliseconds, the precision of a policy.

@@ -51,28 +51,15 @@ func (c *Client) SetRecipients(
 func (c *Client) Recipients(
 	ctx context.Context, timeline tidemark.TimelineID, consistency ...Consistency,
 ) iter.Seq2[tidemark.TimelineID, error] {
-	return func(yield func(tidemark.TimelineID, error) bool) {
+	first := c.options.chosen(consistency)
+	return paged(first, func(token string, at Consistency) (listPage[tidemark.TimelineID], error) {
 		request := &pb.ListRecipientsRequest{
 			Timeline:    string(timeline),
 			PageSize:    tidemark.MaxListItems,
-			Consistency: c.requestConsistency(consistency...),
+			PageToken:   token,
+			Consistency: c.requestConsistency(at),
 		}
-		for {
-			kind := call{name: "ListRecipients"}
-			reply, err := ask(ctx, c, kind, pb.TimelineServiceClient.ListRecipients, request)
-			if err != nil {
-				yield("", err)
-				return
-			}
-			for _, inbox := range reply.GetInboxes() {
-				if !yield(tidemark.TimelineID(inbox), nil) {
-					return
-				}
-			}
-			if request.PageToken = reply.GetNextPageToken(); request.PageToken == "" {
-				return
-			}
-			request.Consistency = atLeast(reply.GetPosition())
-		}
-	}
+		reply, err := ask(ctx, c, call{name: "ListRecipients"}, pb.TimelineServiceClient.ListRecipients, request)
+		return listPageOf(reply, ids[tidemark.TimelineID](reply.GetInboxes())), err
+	})
 }

@@ -105,14 +105,10 @@ func (c *Client) CountTags(
 	if err != nil {
 		return TagCounts{}, err
 	}
-	counts := TagCounts{Last: tidemark.SeqID(reply.GetLastSeqId()), Position: positionOf(reply)}
-	for _, count := range reply.GetCounts() {
-		counts.Counts = append(counts.Counts, tagCountOf(count))
-	}
-	for _, summary := range reply.GetSummaries() {
-		counts.Summaries = append(counts.Summaries, summaryOf(summary))
-	}
-	return counts, nil
+	return TagCounts{
+		Counts: convert(reply.GetCounts(), tagCountOf), Summaries: convert(reply.GetSummaries(), summaryOf),
+		Last: tidemark.SeqID(reply.GetLastSeqId()), Position: positionOf(reply),
+	}, nil
 }
 
 func tagCountOf(c *pb.TagCount) tidemark.TagCount {

@@ -1,9 +1,11 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -122,12 +124,9 @@ func (t *Tail) serve(node *endpoint) (answered int, f *failure) {
 func (t *Tail) subscribeAll() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.removed, t.added = nil, make([]*Subscription, 0, len(t.subscriptions))
-	for _, s := range t.subscriptions {
-		t.added = append(t.added, s)
-	}
 	// In the order of Follow, which a map does not keep.
-	slices.SortFunc(t.added, func(a, b *Subscription) int { return int(int64(a.tag) - int64(b.tag)) })
+	byTag := func(a, b *Subscription) int { return cmp.Compare(a.tag, b.tag) }
+	t.removed, t.added = nil, slices.SortedFunc(maps.Values(t.subscriptions), byTag)
 	t.signalChange()
 }
 

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"iter"
 
@@ -37,28 +38,12 @@ func AllThreads() DialogOption {
 // Threads yields the followed threads of a user that have unread replies, the latest reply first. One that gets a reply
 // during the iteration may be missing. An error ends the sequence.
 func (c *Client) Threads(ctx context.Context, user tidemark.Principal, opts ...DialogOption) iter.Seq2[Thread, error] {
-	return func(yield func(Thread, error) bool) {
-		o := c.options.applyDialogs(opts)
-		if o.pageSize == 0 {
-			o.pageSize = tidemark.MaxThreadPage
-		}
-		for token := ""; ; {
-			page, err := c.listThreads(ctx, user, token, &o)
-			if err != nil {
-				yield(Thread{}, err)
-				return
-			}
-			for _, thread := range page.Threads {
-				if !yield(thread, nil) {
-					return
-				}
-			}
-			if token = page.NextPageToken; token == "" {
-				return
-			}
-			o.consistency = SessionAt(page.Position)
-		}
-	}
+	o := c.options.applyDialogs(opts)
+	o.pageSize = cmp.Or(o.pageSize, tidemark.MaxThreadPage)
+	return paged(o.consistency, func(token string, at Consistency) (listPage[Thread], error) {
+		page, err := c.listThreads(ctx, user, token, o, at)
+		return listPage[Thread]{page.Threads, page.NextPageToken, page.Position}, err
+	})
 }
 
 // ListThreads returns one page of what [Client.Threads] yields: 20 threads, or up to 100 with [DialogPageSize].
@@ -66,11 +51,12 @@ func (c *Client) Threads(ctx context.Context, user tidemark.Principal, opts ...D
 func (c *Client) ListThreads(
 	ctx context.Context, user tidemark.Principal, pageToken string, opts ...DialogOption,
 ) (ThreadPage, error) {
-	return c.listThreads(ctx, user, pageToken, new(c.options.applyDialogs(opts)))
+	o := c.options.applyDialogs(opts)
+	return c.listThreads(ctx, user, pageToken, o, o.consistency)
 }
 
 func (c *Client) listThreads(
-	ctx context.Context, user tidemark.Principal, pageToken string, o *dialogOptions,
+	ctx context.Context, user tidemark.Principal, pageToken string, o dialogOptions, at Consistency,
 ) (ThreadPage, error) {
 	if o.pageSize < 0 || o.pageSize > tidemark.MaxThreadPage {
 		return ThreadPage{}, tidemark.Invalid("page_size", "must be 0 to %d; it is %d",
@@ -78,7 +64,7 @@ func (c *Client) listThreads(
 	}
 	request := &pb.ListThreadsRequest{
 		User: string(user), Prefix: o.prefix, Timeline: string(o.threadsIn), PageSize: uint32(o.pageSize),
-		PageToken: pageToken, Consistency: c.requestConsistency(o.consistency), WithPreviews: o.previews,
+		PageToken: pageToken, Consistency: c.requestConsistency(at), WithPreviews: o.previews,
 		All: o.allThreads,
 	}
 	ctx = atOneNode(ctx, string(user))
@@ -111,12 +97,8 @@ func dialogThreadsOf(t *pb.DialogThreads) *tidemark.DialogThreads {
 	if t == nil {
 		return nil
 	}
-	threads := &tidemark.DialogThreads{
+	return &tidemark.DialogThreads{
 		Unread: t.GetUnread(), UnreadMentions: t.GetUnreadMentions(), Read: tidemark.SeqID(t.GetReadSeqId()),
-		Count: t.GetCount(),
+		Count: t.GetCount(), Latest: convert(t.GetLatest(), threadOf),
 	}
-	for _, thread := range t.GetLatest() {
-		threads.Latest = append(threads.Latest, threadOf(thread))
-	}
-	return threads
 }

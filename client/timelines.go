@@ -22,27 +22,12 @@ func (c *Client) Timeline(
 // ids. An empty prefix selects all. An error ends the sequence. Pass at most one consistency; the
 // default is that of the client.
 func (c *Client) Timelines(ctx context.Context, prefix string, consistency ...Consistency) iter.Seq2[Timeline, error] {
-	return func(yield func(Timeline, error) bool) {
-		request := &pb.ListTimelinesRequest{
-			Prefix: prefix, PageSize: tidemark.MaxListItems, Consistency: c.requestConsistency(consistency...),
-		}
-		for {
-			reply, err := c.listTimelines(ctx, request)
-			if err != nil {
-				yield(Timeline{}, err)
-				return
-			}
-			for _, timeline := range reply.GetTimelines() {
-				if !yield(timelineOf(timeline), nil) {
-					return
-				}
-			}
-			if request.PageToken = reply.GetNextPageToken(); request.PageToken == "" {
-				return
-			}
-			request.Consistency = atLeast(reply.GetPosition())
-		}
-	}
+	return paged(c.options.chosen(consistency), func(token string, at Consistency) (listPage[Timeline], error) {
+		reply, err := c.listTimelines(ctx, &pb.ListTimelinesRequest{
+			Prefix: prefix, PageSize: tidemark.MaxListItems, PageToken: token, Consistency: c.requestConsistency(at),
+		})
+		return listPageOf(reply, convert(reply.GetTimelines(), timelineOf)), err
+	})
 }
 
 func (c *Client) listTimelines(
@@ -62,10 +47,7 @@ func (c *Client) TopTimelines(
 	}
 	reply, err := ask(ctx, c, call{name: "ListTimelines", blameless: true}, pb.TimelineServiceClient.ListTimelines,
 		request)
-	for _, timeline := range reply.GetTimelines() {
-		timelines = append(timelines, timelineOf(timeline))
-	}
-	return timelines, err
+	return convert(reply.GetTimelines(), timelineOf), err
 }
 
 // CountTimelines returns how many timelines Timelines would yield.
