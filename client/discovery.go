@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -95,10 +96,7 @@ func (e *endpoints) drop(gone func(*endpoint) bool) {
 
 // closeLater closes the connection to a node that was forgotten.
 func (e *endpoints) closeLater(node *endpoint) {
-	select {
-	case <-e.ctx.Done():
-	case <-time.After(forgottenGrace):
-	}
+	pause.For(e.ctx, forgottenGrace)
 	_ = node.conn.Close() // fails only if it is already closed
 }
 
@@ -232,12 +230,7 @@ func (e *endpoints) doubt(node *endpoint) {
 // the last known node is gone it is too late to ask.
 func (e *endpoints) probe(node *endpoint) {
 	e.meet()
-	for pause := probeMin; ; pause = min(2*pause, probeMax) {
-		select {
-		case <-e.ctx.Done():
-			return
-		case <-time.After(pause):
-		}
+	for wait := probeMin; pause.For(e.ctx, wait); wait = min(2*wait, probeMax) {
 		ctx, cancel := context.WithTimeout(e.ctx, e.options.stallTimeout+e.statusTimes.Longest())
 		status := node.status(ctx)
 		cancel()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -87,10 +88,8 @@ func (s *Cluster) awaitApplied(ctx context.Context, index uint64) ([]*pb.Member,
 		if err != nil || lags < 0 {
 			return members, err
 		}
-		select {
-		case <-ctx.Done():
+		if !pause.For(ctx, erasePoll) {
 			return nil, fmt.Errorf("wait for member %s to catch up: %w", members[lags].GetNodeId(), context.Cause(ctx))
-		case <-time.After(erasePoll):
 		}
 	}
 }
@@ -115,9 +114,6 @@ func (s *Cluster) eraseMember(ctx context.Context, m *pb.Member, before uint64, 
 		if report(e); e.Done || e.Err != nil {
 			return
 		}
-		select {
-		case <-ctx.Done(): // the next call fails
-		case <-time.After(erasePoll):
-		}
+		pause.For(ctx, erasePoll) // if ctx has ended, the next call fails
 	}
 }

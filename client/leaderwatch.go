@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/health/grpc_health_v1"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 )
 
 const (
@@ -95,23 +96,16 @@ func (e *endpoints) watch(node *endpoint) {
 // watchNode watches the role of a node until the node is forgotten.
 func (e *endpoints) watchNode(node *endpoint) {
 	health := grpc_health_v1.NewHealthClient(node.conn)
-	pause := watchAgainMin
-	for {
+	for wait := watchAgainMin; ; wait = min(2*wait, watchAgainMax) {
 		if e.listen(health, node) {
-			pause = watchAgainMin
+			wait = watchAgainMin
 		}
 		e.mu.Lock()
 		forgotten := node.forgotten
 		e.mu.Unlock()
-		if forgotten {
+		if forgotten || !pause.For(e.ctx, wait) {
 			return
 		}
-		select {
-		case <-time.After(pause):
-		case <-e.ctx.Done():
-			return
-		}
-		pause = min(2*pause, watchAgainMax)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -35,7 +36,7 @@ func (e *endpoints) suspectLocked(node *endpoint) {
 
 // keepMoving tries to move while the node is suspected and the client has no other node.
 func (e *endpoints) keepMoving(node *endpoint) {
-	for pause := probeMin; ; pause = min(2*pause, e.options.suspicion(), probeMax) {
+	for wait := probeMin; ; wait = min(2*wait, e.options.suspicion(), probeMax) {
 		e.mu.Lock()
 		node.moving = !e.closed && time.Now().Before(node.suspectedUntil) && !e.usesOtherLocked(node)
 		moving := node.moving
@@ -47,10 +48,7 @@ func (e *endpoints) keepMoving(node *endpoint) {
 		if node.connected() {
 			e.tryMove(node)
 		}
-		select {
-		case <-e.ctx.Done():
-		case <-time.After(pause):
-		}
+		pause.For(e.ctx, wait)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"tidemark"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/files/durable"
 )
 
@@ -104,9 +105,7 @@ func (s *Server) awaitFeed(ctx context.Context, until time.Time) error {
 		if err := s.Ready(); err != nil {
 			return status.Errorf(codes.Unavailable, "%v; erase again when the server is ready", err)
 		}
-		select {
-		case <-time.After(min(s.options.Interval, removalPoll)):
-		case <-ctx.Done():
+		if !pause.For(ctx, min(s.options.Interval, removalPoll)) {
 			return ctx.Err()
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"github.com/blevesearch/bleve/v2/index/scorch"
 	"github.com/blevesearch/bleve/v2/index/scorch/mergeplan"
 	segmentapi "github.com/blevesearch/scorch_segment_api/v2"
+
+	"tidemark/internal/failstop/pause"
 )
 
 const (
@@ -139,9 +141,7 @@ func (x *index) awaitRemoval(ctx context.Context, files []os.DirEntry) error {
 		if err := x.touch(); err != nil { // Bleve removes old files only after a write
 			return err
 		}
-		select {
-		case <-time.After(removalPoll):
-		case <-ctx.Done():
+		if !pause.For(ctx, removalPoll) {
 			return fmt.Errorf("purge: the replaced file %s is still there: %w", files[0].Name(), ctx.Err())
 		}
 	}
