@@ -180,22 +180,17 @@ func testGatewayNeedsTheTrail(t *testing.T) {
 	}
 }
 
-// A program that embeds a gateway may never look at Failed.
-func TestANewHistoryWithWholeTrailsEndsOnlyAGatewayThatAsks(t *testing.T) {
+func TestANewHistoryEndsAGatewayWithWholeTrails(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := secureWorld(t, 1)
-		for subject, asks := range map[tidemark.Subject]bool{"ann": false, "bob": true} {
-			s := w.gateway(func(o *Options) { o.FailOnNewHistory = asks })
-			recovered, heard := s.cluster.own.Position(), s.accessChanges.Load()
-			recovered.History.Epoch++
-			s.cluster.own.Observe(recovered)
-			w.grant(tidemark.Grant{Subject: subject, Verbs: tidemark.VerbRead})
-			eventually(t, "the gateway fails, or hears of the grant", func() bool {
-				return s.Failed().Err() != nil || s.accessChanges.Load() > heard
-			})
-			if cause := context.Cause(s.Failed()); asks && !errors.Is(cause, ErrNewHistory) || !asks && cause != nil {
-				t.Errorf("with FailOnNewHistory %t, the cause is %v", asks, cause)
-			}
+		s := w.gateway(nil)
+		recovered := s.cluster.own.Position()
+		recovered.History.Epoch++
+		s.cluster.own.Observe(recovered)
+		w.grant(tidemark.Grant{Subject: "bob", Verbs: tidemark.VerbRead})
+		eventually(t, "the gateway fails", func() bool { return s.Failed().Err() != nil })
+		if cause := context.Cause(s.Failed()); !errors.Is(cause, ErrNewHistory) {
+			t.Errorf("the cause is %v", cause)
 		}
 	})
 }

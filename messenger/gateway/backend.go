@@ -34,9 +34,7 @@ type BeforeAppend struct {
 	URL string
 	// Signer signs the requests. It is required with a URL.
 	Signer *signature.Signer
-	// Authorities verify the certificate of the backend; nil for those of the system.
-	Authorities *x509.CertPool
-	// CurrentAuthorities, if set, returns those for each request, and Authorities are ignored.
+	// CurrentAuthorities returns those that verify the backend. If it is nil, those of the system do.
 	CurrentAuthorities func() *x509.CertPool
 	// Timeout bounds one request. It is positive, and at most MaxBeforeAppendTimeout.
 	Timeout time.Duration
@@ -90,7 +88,7 @@ func newBackend(o BeforeAppend, m *metrics, logger *slog.Logger) (*backend, erro
 		transport.DialContext = o.dial
 	}
 	if o.CurrentAuthorities == nil {
-		o.CurrentAuthorities = func() *x509.CertPool { return o.Authorities }
+		o.CurrentAuthorities = func() *x509.CertPool { return nil }
 	}
 	return &backend{
 		BeforeAppend: o, metrics: m, logger: logger, transport: pki.NewTransport(transport, o.CurrentAuthorities),

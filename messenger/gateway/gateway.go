@@ -26,6 +26,7 @@ import (
 	"tidemark/internal/api/gatewayname"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/failstop/pause"
 	"tidemark/internal/overload"
 	"tidemark/internal/overload/retryafter"
 	"tidemark/messenger/gateway/internal/crew"
@@ -72,9 +73,6 @@ type Options struct {
 	// ReceiptCountsAbove is the number of participants above which an open conversation gets counts of readers in
 	// place of receipts, up to MaxReceiptCountsAbove. 0 means never.
 	ReceiptCountsAbove int
-	// FailOnNewHistory makes the gateway of a cluster with certificates fail with ErrNewHistory after each recovery or
-	// restore. Without it, the gateway keeps its sessions if it can verify its places in the audit and removal trails.
-	FailOnNewHistory bool
 
 	// Search has the URLs of search servers, as http://HOST:PORT or https://HOST:PORT. They get the tokens of users.
 	Search []string
@@ -240,9 +238,7 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if g.trail.heard, err = g.endOfTrail(ctx); err != nil {
 		return nil, err
 	}
-	if o.FailOnNewHistory {
-		g.trail.history = g.cluster.own.Position().History
-	}
+	g.trail.history = g.cluster.own.Position().History
 	if g.trail.removals, err = g.endOfRemovals(ctx); err != nil {
 		return nil, err
 	}
@@ -318,10 +314,7 @@ func (g *Gateway) Drain(ctx context.Context, over time.Duration) int {
 	sessions, began := g.allSessions(), time.Now()
 	for i, s := range sessions {
 		if wait := time.Until(began.Add(over / time.Duration(len(sessions)) * time.Duration(i))); wait > 0 {
-			select {
-			case <-time.After(wait):
-			case <-ctx.Done():
-			}
+			pause.For(ctx, wait)
 		}
 		s.close(g.goodbyeOf(errDraining))
 	}

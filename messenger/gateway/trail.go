@@ -23,16 +23,14 @@ type trailReader struct {
 	// removals is heard for the removal trail. removalsHeard is closed and replaced when it grows.
 	removals      tidemark.SeqID
 	removalsHeard chan struct{}
-	// history is the one in which the trails were opened. It is set before the hub starts, and zero without trails
-	// or without Options.FailOnNewHistory.
+	// history is the one in which the trails were opened. It is set before the hub starts, and zero without trails.
 	history tidemark.History
 	// changed has a token while idle sessions may wait for a check.
 	changed chan struct{}
 }
 
 // ErrNewHistory is the cause with which the gateway of a cluster with certificates fails after a recovery or a restore.
-// Its sessions may rely on grants and participants that are lost. Close it, and call New again. See also
-// Options.FailOnNewHistory.
+// Its sessions may rely on grants and participants that are lost. Close it, and call New again.
 var ErrNewHistory = errors.New("the cluster was recovered or restored")
 
 // outdated reports whether the cluster has left the history of the trails.

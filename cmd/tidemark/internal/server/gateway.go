@@ -73,7 +73,6 @@ func (c *GatewayConfig) check() (err error) {
 // After a recovery or a restore it begins anew, as hook servers and search servers do. Nothing that it has learned
 // about access in the old history survives that.
 func RunGateway(ctx context.Context, cfg GatewayConfig, logger *slog.Logger) error {
-	cfg.FailOnNewHistory = true
 	cfg.Memory = int64(memoryOfMachine() / 2)
 	for {
 		err := serveHistory(ctx, cfg, logger)
