@@ -13,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/api/affinity"
 	"tidemark/internal/api/multiplex"
 	"tidemark/internal/api/relay"
 	"tidemark/internal/api/requests"
@@ -100,39 +101,52 @@ func (c *cluster) Invoke(ctx context.Context, method string, request, reply any,
 		return c.searches.invoke(ctx, c.searcher, request, reply)
 	}
 	boundAnswer(request)
-	began := time.Now()
-	defer func() { c.count(ctx, request.(proto.Message), err, time.Since(began)) }()
-	if err := requests.CheckSize(request.(proto.Message)); err != nil {
+	asked, answer, began := request.(proto.Message), reply.(proto.Message), time.Now()
+	defer func() { c.count(ctx, asked, err, time.Since(began)) }()
+	if err := requests.CheckSize(asked); err != nil {
 		return err
 	}
-	if edit, ok := request.(*pb.ReviseRequest); ok {
-		ctx = wire.ReplaceByHeader(ctx, edit)
-	}
-	if signal, ok := request.(*pb.SignalRequest); ok {
-		if err := c.guard.judgeSignal(ctx, signal); err != nil {
-			return err
-		}
-		if err := c.guard.judgeStreamed(ctx, signal); err != nil {
-			return err
-		}
-	}
-	if isAboutDialogs(request) {
-		return c.forwardDialogs(ctx, method, request.(proto.Message), reply.(proto.Message))
+	if ctx, err = c.prepare(ctx, asked); err != nil {
+		return err
 	}
 	if !c.guard.checksWrites() {
-		return c.forward(ctx, method, request.(proto.Message), reply.(proto.Message))
+		return c.forward(ctx, method, asked, answer)
 	}
-	writes := writesOf(request.(proto.Message))
-	payer, err := c.guard.judge(ctx, request.(proto.Message), writes)
+	writes := writesOf(asked)
+	payer, err := c.guard.judge(ctx, asked, writes)
 	if err != nil {
 		return err
 	}
-	defer c.guard.chargeDeliveries(payer, reply.(proto.Message))
-	if err := withhold(request.(proto.Message), writes); err != nil {
+	defer c.guard.chargeDeliveries(payer, answer)
+	if err := withhold(asked, writes); err != nil {
 		return err
 	}
-	defer reportWithheld(reply.(proto.Message), writes)
-	return c.forward(ctx, method, request.(proto.Message), reply.(proto.Message))
+	defer reportWithheld(answer, writes)
+	return c.forward(ctx, method, asked, answer)
+}
+
+// prepare does what only some kinds of request need, and returns the context of the call.
+func (c *cluster) prepare(ctx context.Context, request proto.Message) (context.Context, error) {
+	switch request := request.(type) {
+	case *pb.ReviseRequest:
+		return wire.ReplaceByHeader(ctx, request), nil
+	case *pb.SignalRequest:
+		if err := c.guard.judgeSignal(ctx, request); err != nil {
+			return ctx, err
+		}
+		return ctx, c.guard.judgeStreamed(ctx, request)
+	case *pb.UpdateDialogsRequest:
+		return ctx, c.guard.judgeUpdates(ctx, request)
+	case *pb.ListDialogsRequest:
+		return affinity.With(ctx, request.GetUser()), nil
+	case *pb.SyncDialogsRequest:
+		return affinity.With(ctx, request.GetUser()), nil
+	case *pb.GetUnreadRequest:
+		if users := request.GetUsers(); len(users) > 0 {
+			return affinity.With(ctx, users[0].GetUser()), nil
+		}
+	}
+	return ctx, nil
 }
 
 func (c *cluster) forward(ctx context.Context, method string, request, reply proto.Message) error {

@@ -4,38 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
-	"tidemark/internal/api/affinity"
 	pb "tidemark/rpc/tidemarkv1"
 )
-
-func isAboutDialogs(request any) bool {
-	switch request.(type) {
-	case *pb.UpdateDialogsRequest, *pb.ListDialogsRequest, *pb.SyncDialogsRequest, *pb.GetUnreadRequest:
-		return true
-	}
-	return false
-}
-
-// forwardDialogs is forward for the calls about dialogs.
-func (c *cluster) forwardDialogs(ctx context.Context, method string, request, reply proto.Message) error {
-	switch request := request.(type) {
-	case *pb.UpdateDialogsRequest:
-		if err := c.guard.judgeUpdates(ctx, request); err != nil {
-			return err
-		}
-	case *pb.ListDialogsRequest:
-		ctx = affinity.With(ctx, request.GetUser())
-	case *pb.SyncDialogsRequest:
-		ctx = affinity.With(ctx, request.GetUser())
-	case *pb.GetUnreadRequest:
-		if users := request.GetUsers(); len(users) > 0 {
-			ctx = affinity.With(ctx, users[0].GetUser())
-		}
-	}
-	return c.forward(ctx, method, request, reply)
-}
 
 // judgeUpdates counts each mute against the rate of its user, because it appends a message to the user's settings. The
 // other updates overwrite one record, as an acknowledgement does.

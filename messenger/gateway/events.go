@@ -31,14 +31,30 @@ const (
 	maxHeldFrames = 256 + tidemark.MaxPresenceUsers
 )
 
-// stream is the link of Server-Sent Events. It writes the events of a node, with the same ids.
-type stream struct {
+// eventLink is what the two links of Server-Sent Events have in common.
+type eventLink struct {
 	w http.ResponseWriter
 	// ready is closed when the handler has left w to the writer, and done when that has finished.
 	ready, done chan struct{}
+	// out belongs to the writer. It is nil if the handler has answered itself.
+	out *web.EventWriter
+}
 
-	// These belong to the writer. out is nil if the handler has answered itself.
-	out       *web.EventWriter
+func newEventLink(w http.ResponseWriter) eventLink {
+	return eventLink{w: w, ready: make(chan struct{}), done: make(chan struct{})}
+}
+
+func (c *eventLink) name() string { return "events" }
+
+func (c *eventLink) hurry() {
+	_ = http.NewResponseController(c.w).SetWriteDeadline(time.Now().Add(goodbyeTime))
+}
+
+// stream is the link of Server-Sent Events. It writes the events of a node, with the same ids.
+type stream struct {
+	eventLink
+
+	// These belong to the writer.
 	following web.Subscriptions
 	// resumed is the id with which the device came.
 	resumed string
@@ -54,10 +70,7 @@ func (g *Gateway) serveEvents(w http.ResponseWriter, r *http.Request, following 
 	if r.Method == http.MethodHead {
 		return g.describeEvents(w, r, following)
 	}
-	link := &stream{
-		w: w, ready: make(chan struct{}), done: make(chan struct{}), following: following,
-		resumed: r.Header.Get(web.ResumeHeader),
-	}
+	link := &stream{eventLink: newEventLink(w), following: following, resumed: r.Header.Get(web.ResumeHeader)}
 	s := g.newSession(link, tokenOf(r.Context()))
 	s.unnamed = r.URL.Query().Get("device") == ""
 	s.working = true // this goroutine is the worker until the session has begun
@@ -189,8 +202,6 @@ func (s *session) begin(r *http.Request, following web.Subscriptions) error {
 	return s.subscribeToBroadcast()
 }
 
-func (c *stream) name() string { return "events" }
-
 var errStreamEnds = errors.New("the event stream ends")
 
 func (c *stream) write(frames []*frame) (int, error) {
@@ -289,12 +300,6 @@ func (c *stream) add(f *frame) error {
 		c.out.Heartbeat()
 	}
 	return nil
-}
-
-func (c *stream) hurry() { hurryResponse(c.w) }
-
-func hurryResponse(w http.ResponseWriter) {
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(goodbyeTime))
 }
 
 func (c *stream) finish(bye *goodbye) {

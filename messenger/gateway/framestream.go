@@ -45,7 +45,7 @@ func (f *frameStreams) serveStream(w http.ResponseWriter, r *http.Request, body 
 	if requests[0].GetHello() == nil {
 		return tidemark.Invalid("frame", "must be a hello first")
 	}
-	link := &frameStream{id: rand.Text(), w: w, ready: make(chan struct{}), done: make(chan struct{})}
+	link := &frameStream{eventLink: newEventLink(w), id: rand.Text()}
 	s := g.newSession(link, tokenOf(r.Context()))
 	s.protocol = spoken
 	if r.URL.Query().Has(creditParameter) {
@@ -157,17 +157,11 @@ func (s *session) askAll(requests []request) {
 
 // frameStream is the link of a frame stream.
 type frameStream struct {
+	eventLink
 	id string
-	w  http.ResponseWriter
-	// ready is closed when the handler has left w to the writer, and done when that has finished.
-	ready, done chan struct{}
-	// out belongs to the writer. It is nil if the handler has answered itself.
-	out *web.EventWriter
 	// uploads counts the POSTs to the stream that are in flight.
 	uploads atomic.Int32
 }
-
-func (c *frameStream) name() string { return "events" }
 
 func (c *frameStream) write(frames []*frame) (int, error) {
 	if <-c.ready; c.out == nil {
@@ -186,8 +180,6 @@ func (c *frameStream) write(frames []*frame) (int, error) {
 	}
 	return c.out.Pending(), c.out.Flush(0)
 }
-
-func (c *frameStream) hurry() { hurryResponse(c.w) }
 
 func (c *frameStream) finish(bye *goodbye) {
 	defer close(c.done)

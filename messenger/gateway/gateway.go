@@ -235,11 +235,11 @@ func New(ctx context.Context, o Options) (_ *Gateway, err error) {
 	if err := g.openDoor(); err != nil {
 		return nil, err
 	}
-	if g.trail.heard, err = g.endOfTrail(ctx); err != nil {
+	if g.trail.heard, err = g.endOf(ctx, tidemark.AuditTrail); err != nil {
 		return nil, err
 	}
 	g.trail.history = g.cluster.own.Position().History
-	if g.trail.removals, err = g.endOfRemovals(ctx); err != nil {
+	if g.trail.removals, err = g.endOf(ctx, tidemark.RemovalTrail); err != nil {
 		return nil, err
 	}
 	if g.hub, err = newHub(g, g.trail.heard, g.trail.removals); err != nil {

@@ -134,8 +134,6 @@ func newHub(g *Gateway, trailAfter, removalsAfter tidemark.SeqID) (*hub, error) 
 			if err != nil {
 				return nil, err
 			}
-		}
-		if g.cluster.secure {
 			s.removals, err = tail.Follow(
 				tidemark.RemovalTrail, client.After(removalsAfter), client.Priority(client.PriorityHigh))
 			if err != nil {

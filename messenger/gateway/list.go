@@ -47,7 +47,7 @@ func byName(a, b *session) int {
 }
 
 // candidates returns sessions that are signed in and may be asked for, each once.
-func (g *Gateway) candidates(asked *pb.ListSessionsRequest) (all []*session) {
+func (g *Gateway) candidates(asked *pb.ListSessionsRequest) []*session {
 	switch {
 	case asked.GetUser() != "":
 		return g.sessionsOf(asked.GetUser())
@@ -58,12 +58,7 @@ func (g *Gateway) candidates(asked *pb.ListSessionsRequest) (all []*session) {
 		}
 		return slices.Collect(maps.Keys(found))
 	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for _, sessions := range g.users {
-		all = append(all, sessions...)
-	}
-	return all
+	return g.sessionsOfAll(nil)
 }
 
 // meets reports whether a session is as slow as is asked for, and follows one of the sorted timelines if there are any.

@@ -21,14 +21,6 @@ import (
 // removalWait bounds how long signals and receipts wait for the removals before them. They may be lost.
 const removalWait = time.Second
 
-// endOfRemovals returns the last SeqId of the removal trail. A cluster without certificates has none.
-func (g *Gateway) endOfRemovals(ctx context.Context) (tidemark.SeqID, error) {
-	if !g.cluster.secure {
-		return 0, nil
-	}
-	return g.endOf(ctx, tidemark.RemovalTrail)
-}
-
 // hearRemovals is hear for an event of the removal trail.
 func (g *Gateway) hearRemovals(event *client.TailEvent) {
 	t := &g.trail

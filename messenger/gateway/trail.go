@@ -48,15 +48,11 @@ func trailError(err error) error {
 	return fmt.Errorf("cannot follow the audit trail for revocations: %w", err)
 }
 
-// endOfTrail returns the last SeqId of the audit trail, or 0 in a cluster without certificates.
-func (g *Gateway) endOfTrail(ctx context.Context) (tidemark.SeqID, error) {
+// endOf returns the last SeqId of a trail, or 0 in a cluster without certificates.
+func (g *Gateway) endOf(ctx context.Context, trail tidemark.TimelineID) (tidemark.SeqID, error) {
 	if !g.cluster.secure {
 		return 0, nil
 	}
-	return g.endOf(ctx, tidemark.AuditTrail)
-}
-
-func (g *Gateway) endOf(ctx context.Context, trail tidemark.TimelineID) (tidemark.SeqID, error) {
 	tail, err := g.cluster.own.Tail()
 	if err != nil {
 		return 0, err
