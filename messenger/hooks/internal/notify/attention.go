@@ -6,7 +6,6 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/messenger/hooks/internal/delivery"
 )
 
 // A hook server sees neither the blocks of a user nor the threads that it follows. It asks the nodes what each message
@@ -19,11 +18,9 @@ const (
 	askedPerUser = 256
 )
 
-// unreadCalls gets the state of users. It is safe for concurrent use.
-type unreadCalls struct{ *delivery.Link }
-
-// get answers the queries in as few calls as their size allows.
-func (u *unreadCalls) get(ctx context.Context, queries []tidemark.UnreadQuery) (all []tidemark.UserUnread, err error) {
+// getUnread answers the queries in as few calls as their size allows.
+func (s *Notifier) getUnread(ctx context.Context, queries []tidemark.UnreadQuery) ([]tidemark.UserUnread, error) {
+	var all []tidemark.UserUnread
 	for len(queries) > 0 {
 		n := 0
 		for size := 0; n < min(len(queries), tidemark.MaxUnreadUsers); n++ {
@@ -32,7 +29,7 @@ func (u *unreadCalls) get(ctx context.Context, queries []tidemark.UnreadQuery) (
 				break
 			}
 		}
-		states, err := u.Cluster.GetUnread(ctx, queries[:n], client.DialogPrefix(u.Options.Prefix))
+		states, err := s.Cluster.GetUnread(ctx, queries[:n], client.DialogPrefix(s.Options.Prefix))
 		if err != nil {
 			return nil, err
 		}
@@ -117,14 +114,14 @@ func (c *comparison) unjudged() []tidemark.MessagePlace {
 }
 
 // completeVerdicts asks for the verdicts that are missing, and reports whether there were any.
-func (u *unreadCalls) completeVerdicts(ctx context.Context, b *batch) (asked bool, err error) {
+func (s *Notifier) completeVerdicts(ctx context.Context, b *batch) (asked bool, err error) {
 	var queries []tidemark.UnreadQuery
 	for _, c := range b.users {
 		for part := range slices.Chunk(c.unjudged(), tidemark.MaxUnreadTimelines) {
 			queries = append(queries, tidemark.UnreadQuery{User: c.query.User, Messages: part, WithoutTotals: true})
 		}
 	}
-	states, err := u.get(ctx, queries)
+	states, err := s.getUnread(ctx, queries)
 	for i := range states {
 		b.byUser[string(queries[i].User)].verdicts.note(&queries[i], &states[i])
 	}

@@ -177,7 +177,7 @@ func (s *Notifier) ask(ctx context.Context, users []*comparison) error {
 	for i, c := range users {
 		queries[i] = c.query
 	}
-	states, err := s.unread.get(ctx, queries)
+	states, err := s.getUnread(ctx, queries)
 	for i := range states {
 		users[i].state = states[i]
 		users[i].verdicts.note(&queries[i], &states[i])

@@ -43,7 +43,7 @@ func (s *Notifier) RefreshCounts(ctx context.Context, events []hook.Event) (n in
 			queries = append(queries, q)
 		}
 	}
-	states, err := s.unread.get(ctx, queries)
+	states, err := s.getUnread(ctx, queries)
 	if err != nil && !lacksDialogs(err) {
 		return 0, err
 	}

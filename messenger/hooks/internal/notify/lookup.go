@@ -104,7 +104,7 @@ func (u *worker) chooseAlerts(ctx context.Context, b *batch) (readings []reading
 		for _, d := range b.places {
 			d.choose()
 		}
-		if again, err = u.unread.completeVerdicts(ctx, b); err != nil {
+		if again, err = u.completeVerdicts(ctx, b); err != nil {
 			return nil, err
 		}
 	}

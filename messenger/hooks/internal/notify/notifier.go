@@ -11,7 +11,6 @@ import (
 // Notifier is what the notifications of one server share. It outlasts a term.
 type Notifier struct {
 	*delivery.Link
-	unread unreadCalls
 	// workers are those of this server's last term. Their ledgers outlast a restore of an older backup.
 	workers []*worker
 	// doubts counts the calls of RecordDoubt, after which the workers read the journal.
@@ -19,7 +18,7 @@ type Notifier struct {
 }
 
 // New returns a notifier that uses a link.
-func New(link *delivery.Link) *Notifier { return &Notifier{Link: link, unread: unreadCalls{link}} }
+func New(link *delivery.Link) *Notifier { return &Notifier{Link: link} }
 
 // Rounds returns what each worker of a term repeats. They get the shares from first on. Those of the term before must
 // have ended.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"tidemark"
-	"tidemark/client"
 	"tidemark/internal/failstop/pause"
 	"tidemark/messenger/hooks/hook"
 	"tidemark/messenger/hooks/internal/delivery"
@@ -101,8 +100,7 @@ func (u *worker) rest(ctx context.Context, more bool, took time.Duration) {
 
 // start begins at the stream's position, with the users whose last events may not have arrived.
 func (u *worker) start(ctx context.Context) error {
-	_, err := u.Cluster.GetUnread(ctx, []tidemark.UnreadQuery{{User: "nobody", WithoutTotals: true}},
-		client.DialogPrefix(u.Options.Prefix))
+	_, err := u.getUnread(ctx, []tidemark.UnreadQuery{{User: "nobody", WithoutTotals: true}})
 	if lacksDialogs(err) {
 		u.LimitBackoff(upgradeBackoff)
 		return fmt.Errorf("notifications wait until the cluster has built its dialogs: %w", err)
