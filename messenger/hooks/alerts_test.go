@@ -72,7 +72,7 @@ func TestMentionHasItsOwnEvent(t *testing.T) {
 }
 
 func TestEditCorrectsANotification(t *testing.T) {
-	withTakeovers(t, []string{TypeCorrected}, func(w *world, next func()) {
+	withTakeovers(t, []string{hook.TypeCorrected}, func(w *world, next func()) {
 		next()
 		w.tag("one")
 		w.expect("undelivered bob conv/1 from 1 1 one 1/1")
@@ -92,7 +92,7 @@ func TestEditCorrectsANotification(t *testing.T) {
 
 func TestBadgeFollowsACorrectionThatAnEndpointMaySkip(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newQuickChat(t, TypeCorrected)
+		w := newQuickChat(t, hook.TypeCorrected)
 		w.serve()
 		w.tag("one")
 		w.expect("undelivered bob conv/1 from 1 1 one 1/1")
@@ -105,7 +105,7 @@ func TestBadgeFollowsACorrectionThatAnEndpointMaySkip(t *testing.T) {
 
 func TestRetryOfACorrectionHasAnotherIDForAnotherText(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newQuickChat(t, TypeCorrected)
+		w := newQuickChat(t, hook.TypeCorrected)
 		w.notified()
 		w.backend.answerAll(http.StatusTooManyRequests)
 		w.retag(2)
@@ -143,7 +143,7 @@ func TestReactionNotifiesTheAuthor(t *testing.T) {
 		{"read", func(w *world) { w.read("bob", "conv/1", 3) }},
 		{"muted", func(w *world) { w.mute("bob", "conv/1", "true") }},
 	} {
-		withTakeovers(t, []string{TypeReacted}, func(w *world, next func()) {
+		withTakeovers(t, []string{hook.TypeReacted}, func(w *world, next func()) {
 			w.join("conv/1", "carol")
 			w.say("conv/1", "bob#phone", "mine")
 			next()
@@ -161,7 +161,7 @@ func TestReactionNotifiesTheAuthor(t *testing.T) {
 }
 
 func TestMarkOfAThreadReadsTheReactionsToItsReplies(t *testing.T) {
-	withTakeovers(t, []string{TypeReacted}, func(w *world, next func()) {
+	withTakeovers(t, []string{hook.TypeReacted}, func(w *world, next func()) {
 		must(w.SetParticipants(w.ctx, "conv/1", tidemark.ParticipantChange{CollapsedThreads: new(true)}))
 		reply := func() {
 			must(w.Append(w.ctx, must(client.Draft{Timeline: "conv/1", Sender: "bob"}.Tagged("thread/1"))))
@@ -187,7 +187,7 @@ func TestMarkOfAThreadReadsTheReactionsToItsReplies(t *testing.T) {
 
 func TestKeptReactionHasNoKey(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newQuickChat(t, TypeReacted)
+		w := newQuickChat(t, hook.TypeReacted)
 		w.say("conv/1", "bob", "mine")
 		w.serve()
 		w.refuse(func() { w.react("alice", tidemark.Reaction{Target: 1, Key: "secret"}) })

@@ -15,6 +15,7 @@ import (
 	"tidemark/housekeeping/archive"
 	"tidemark/housekeeping/archive/bucket/buckettest"
 	"tidemark/internal/query"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/bubble"
@@ -34,7 +35,7 @@ func newColdChat(t *testing.T, err error) (*world, *faults) {
 		o.ServerOptions = append(o.ServerOptions,
 			grpc.ChainUnaryInterceptor(a.unary), grpc.ChainStreamInterceptor(a.stream))
 	}})
-	w.options.Events = []string{TypeMessage, TypeUndelivered}
+	w.options.Events = []string{hook.TypeMessage, hook.TypeUndelivered}
 	w.join("conv/1", "alice", "bob")
 	w.join("conv/cold", "alice", "bob")
 	return w, a
@@ -134,7 +135,7 @@ func TestFeedThatBeginsWithDamage(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{
 			Archive: archive.Config{Bucket: bucket, Grace: time.Hour, CacheBytes: 1}, Round: time.Second,
 		})
-		w.options.Events = []string{TypeMessage}
+		w.options.Events = []string{hook.TypeMessage}
 		w.options.FromStart = true
 		for range 5 {
 			w.say("conv/1", "alice", "cold")
@@ -150,8 +151,8 @@ func TestFeedThatBeginsWithDamage(t *testing.T) {
 
 func TestRunThatWasGivenUpIsAGap(t *testing.T) {
 	for kind, want := range map[string][]string{
-		TypeMessage:     {"message other 1 before", "gap archive_damaged", "message conv/1 6 hot"},
-		TypeUndelivered: {"gap archive_damaged"},
+		hook.TypeMessage:     {"message other 1 before", "gap archive_damaged", "message conv/1 6 hot"},
+		hook.TypeUndelivered: {"gap archive_damaged"},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			bubble.Run(t, func(t *testing.T) {
@@ -184,7 +185,7 @@ func TestRunThatWasGivenUpIsAGap(t *testing.T) {
 func TestReactionToAnArchivedMessageHoldsUpNoNotification(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w, _ := newColdChat(t, tidemark.ErrArchiveUnavailable)
-		w.options.Events = []string{TypeUndelivered, TypeReacted}
+		w.options.Events = []string{hook.TypeUndelivered, hook.TypeReacted}
 		w.say("conv/cold", "bob", "old")
 		w.serve()
 		must(w.React(w.ctx, "conv/cold", "alice", tidemark.Reaction{Target: 1, Key: "+"}))

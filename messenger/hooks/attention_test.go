@@ -7,6 +7,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/testbed/bare"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/rpctest"
@@ -146,7 +147,7 @@ func (w *world) blockAlice() {
 
 func TestBlockedSenderNeitherNotifiesNorHidesAnother(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newQuickChat(t, TypeReacted)
+		w := newQuickChat(t, hook.TypeReacted)
 		w.say("conv/1", "bob", "mine")
 		w.mute("alice", "conv/1", "true")
 		w.blockAlice()
@@ -164,7 +165,7 @@ func TestBlockedSenderNeitherNotifiesNorHidesAnother(t *testing.T) {
 
 func TestBlockStopsCorrectionsAndKeptEvents(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newQuickChat(t, TypeCorrected)
+		w := newQuickChat(t, hook.TypeCorrected)
 		w.notified()
 		w.refuse(func() { w.tag("three") })
 		w.blockAlice()
@@ -191,7 +192,7 @@ func TestNewsForAFormerParticipantNotifiesNobody(t *testing.T) {
 func TestVerdictsCostNoCall(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
-		w.options.Events = []string{TypeUndelivered}
+		w.options.Events = []string{hook.TypeUndelivered}
 		w.join("conv/1", "bob")
 		count := w.countCalls()
 		w.notified()
@@ -213,7 +214,7 @@ func TestVerdictsCostNoCall(t *testing.T) {
 }
 
 func TestMentionByNameNotifiesWithoutFanOut(t *testing.T) {
-	withTakeovers(t, []string{TypeCorrected}, func(w *world, next func()) {
+	withTakeovers(t, []string{hook.TypeCorrected}, func(w *world, next func()) {
 		must(w.SetParticipants(w.ctx, "conv/big", bare.Change(tidemark.ParticipantChange{
 			FanOut: new(false), Add: []tidemark.Join{{User: "bob"}, {User: "dee"}, {User: "eve"}},
 		})))

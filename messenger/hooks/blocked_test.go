@@ -10,14 +10,15 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/rpctest"
 )
 
 // failOnBad has the endpoint fail on each request with a message that begins with "bad". Status 0 hangs.
 func (b *backend) failOnBad(status int) {
-	b.answerBy(func(_ http.ResponseWriter, r *http.Request, events []Event) int {
-		isBad := func(e Event) bool { return e.Message != nil && strings.HasPrefix(e.Message.Body, "bad") }
+	b.answerBy(func(_ http.ResponseWriter, r *http.Request, events []hook.Event) int {
+		isBad := func(e hook.Event) bool { return e.Message != nil && strings.HasPrefix(e.Message.Body, "bad") }
 		switch {
 		case !slices.ContainsFunc(events, isBad):
 			return http.StatusOK
@@ -34,7 +35,7 @@ func (w *world) sayMany(timeline tidemark.TimelineID, n int) {
 }
 
 // blockedEvent waits until the status names one event, and returns it.
-func (w *world) blockedEvent(held bool) (b Blocked) {
+func (w *world) blockedEvent(held bool) (b hook.Blocked) {
 	w.t.Helper()
 	w.eventually("the status names an event", func() bool {
 		all := w.status().Blocked
@@ -49,7 +50,7 @@ func (w *world) blockedEvent(held bool) (b Blocked) {
 func TestSlowEndpointGetsSmallerRequests(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
-		w.backend.answerBy(func(_ http.ResponseWriter, r *http.Request, events []Event) int {
+		w.backend.answerBy(func(_ http.ResponseWriter, r *http.Request, events []hook.Event) int {
 			select {
 			case <-time.After(time.Duration(len(events)) * 40 * time.Millisecond):
 				return http.StatusOK
@@ -201,7 +202,7 @@ func TestSkipGivesUpAnEvent(t *testing.T) {
 func TestBadNotificationHoldsUpNoOtherConversation(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
-		w.options.Events = []string{TypeUndelivered}
+		w.options.Events = []string{hook.TypeUndelivered}
 		w.backend.failOnBad(http.StatusInternalServerError)
 		w.join("conv/1", "alice", "bob", "carol")
 		w.join("conv/2", "alice", "dave")

@@ -72,7 +72,7 @@ func TestSelection(t *testing.T) {
 		old.Draft = client.Draft{Timeline: "conv/2", ID: "old", Payload: []byte("history")}
 		must(w.Import(w.ctx, "conv/2", tidemark.Digest{}, []client.Message{old}))
 		w.join("conv/3", "bob")
-		w.options.Events = []string{TypeMessage}
+		w.options.Events = []string{hook.TypeMessage}
 		w.options.Prefix = "conv/"
 		w.options.FromStart = true
 		w.serve()
@@ -124,7 +124,7 @@ func TestBacklogBehindASlowRequestIsReadAgain(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
 		w.say("conv/1", "alice", "first")
 		w.say("conv/1", "alice", "secret")
-		w.backend.answerBy(func(http.ResponseWriter, *http.Request, []Event) int {
+		w.backend.answerBy(func(http.ResponseWriter, *http.Request, []hook.Event) int {
 			w.backend.answerBy(nil)
 			must(w.Redact(w.ctx, "conv/1", 2))
 			time.Sleep(2 * maxContentAge)
@@ -192,7 +192,7 @@ func TestPositionOfAnotherHistorySendsAGap(t *testing.T) {
 func TestParticipantsHaveTimeAndActor(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{Secure: true})
-		w.options.Events = []string{TypeParticipants}
+		w.options.Events = []string{hook.TypeParticipants}
 		w.serve().stop()
 		joined := time.Now()
 		w.join("conv/1", "bob")

@@ -74,7 +74,7 @@ func TestPostIsPacedAndSurvivesACrash(t *testing.T) {
 		w.chat("conv/1", "direct")
 		w.awaitTold("direct", 1)
 		w.awaitEvents(members / 2)
-		if at := slices.IndexFunc(w.backend.events(), func(e Event) bool { return e.User == "bob" }); at > 3*rate {
+		if at := slices.IndexFunc(w.backend.events(), func(e hook.Event) bool { return e.User == "bob" }); at > 3*rate {
 			t.Errorf("the direct message came after %d events", at)
 		}
 		s.crash()
@@ -91,7 +91,7 @@ func TestPostIsPacedAndSurvivesACrash(t *testing.T) {
 }
 
 func TestWhatChangesNoCountListsNoMembers(t *testing.T) {
-	for _, mode := range ChannelModes() {
+	for _, mode := range hook.ChannelModes() {
 		bubble.Subtest(t, mode, func(t *testing.T) {
 			w := newChannel(t, mode, "bob", "dee")
 			w.post("one")
@@ -157,7 +157,7 @@ func TestEditDecidesBeforeAPostIsDue(t *testing.T) {
 func TestEditCorrectsAPost(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newChannel(t, hook.ChannelsMembers, "dee")
-		w.options.Events = append(w.options.Events, TypeCorrected)
+		w.options.Events = append(w.options.Events, hook.TypeCorrected)
 		w.serve()
 		w.post("one")
 		w.expect("undelivered dee conv/news from 1 1 one 1/1")
@@ -183,7 +183,7 @@ func TestRevisionKeepsThePaceUnlessItEndsANotification(t *testing.T) {
 		began = time.Now()
 		must(w.Redact(w.ctx, "conv/news", 1))
 		w.eventually("the text is withdrawn", func() bool {
-			isOther := func(e Event) bool { return e.Reason != "recalled" }
+			isOther := func(e hook.Event) bool { return e.Reason != "recalled" }
 			return len(slices.DeleteFunc(w.backend.events(), isOther)) == members
 		})
 		if took := time.Since(began); took > members/rate*time.Second/2 {
@@ -215,7 +215,7 @@ func TestWithdrawalDoesNotWaitForAPassAtASlowEndpoint(t *testing.T) {
 		w.serve()
 		w.chat("conv/1", "secret")
 		w.expect("undelivered bob conv/1 from 1 1 secret 1/1")
-		w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []Event) int {
+		w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []hook.Event) int {
 			time.Sleep(time.Duration(len(events)) * 10 * time.Millisecond)
 			return http.StatusNoContent
 		})
@@ -223,7 +223,7 @@ func TestWithdrawalDoesNotWaitForAPassAtASlowEndpoint(t *testing.T) {
 		w.awaitEvents(1)
 		must(w.Redact(w.ctx, "conv/1", 1))
 		w.awaitEvents(members + 1)
-		if at := slices.IndexFunc(w.backend.events(), func(e Event) bool { return e.User == "bob" }); at > members/2 {
+		if at := slices.IndexFunc(w.backend.events(), func(e hook.Event) bool { return e.User == "bob" }); at > members/2 {
 			t.Errorf("the withdrawal came after %d events", at)
 		}
 	})

@@ -14,6 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/depth"
 )
@@ -109,7 +110,7 @@ func TestDirectMessageOvertakesALargeGroup(t *testing.T) {
 		w := newCrowd(t)
 		w.serve()
 		var once sync.Once
-		w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []Event) int {
+		w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []hook.Event) int {
 			if events[len(events)-1].Timeline == "conv/crowd" {
 				once.Do(func() { w.chat("conv/2", "during the group's first request") })
 			}
@@ -120,7 +121,7 @@ func TestDirectMessageOvertakesALargeGroup(t *testing.T) {
 		w.chat("conv/1", "just after")
 		w.awaitEvents(1002)
 		for id, most := range map[tidemark.TimelineID]int{"conv/1": 0, "conv/2": itemsAtOnce + 1} {
-			if at := slices.IndexFunc(w.backend.events(), func(e Event) bool { return e.Timeline == id }); at > most {
+			if at := slices.IndexFunc(w.backend.events(), func(e hook.Event) bool { return e.Timeline == id }); at > most {
 				t.Errorf("%d events came before that of %s", at, id)
 			}
 		}

@@ -215,7 +215,7 @@ func (w *world) act(random *rand.Rand) {
 
 // lastBadges are those of an endpoint that acts on every request, also if it then fails, and drops repeated events.
 func (b *backend) lastBadges() map[string]uint64 {
-	seen, last := map[string]bool{}, map[string]Event{}
+	seen, last := map[string]bool{}, map[string]hook.Event{}
 	badges := map[string]uint64{}
 	for _, attempt := range b.tried() {
 		for _, e := range attempt.events {
@@ -237,7 +237,7 @@ func TestLastBadgeBecomesTrue(t *testing.T) {
 	for seed := range depth.Pick[uint64](3, 6) {
 		bubble.Subtest(t, fmt.Sprint(seed), func(t *testing.T) {
 			w := newWorld(t, 1, rpctest.Options{})
-			w.options.Events = []string{TypeUndelivered}
+			w.options.Events = []string{hook.TypeUndelivered}
 			w.options.UndeliveredAfter = time.Second
 			w.options.Lease = 2 * time.Second
 			w.options.MaxNotices = []int{100, 5}[seed%2]

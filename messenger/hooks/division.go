@@ -58,7 +58,7 @@ func (t *term) hearAssistants(ctx context.Context) error {
 			return err
 		}
 		seat, _ := strconv.Atoi(strings.TrimPrefix(string(head.ID), prefix)) // anything else is no seat
-		var report State
+		var report hook.State
 		err = json.Unmarshal([]byte(head.Attributes[reportAttribute]), &report)
 		if err == nil && report.Term == t.Number && seat > 0 && seat < len(t.seats) {
 			t.Hear(seat, report)
@@ -79,7 +79,7 @@ type assistant struct {
 }
 
 // follow starts or stops the workers as the active server's state says, and reports. They run until ctx ends.
-func (a *assistant) follow(ctx context.Context, head *client.Timeline, state *State) error {
+func (a *assistant) follow(ctx context.Context, head *client.Timeline, state *hook.State) error {
 	s, seat := a.server, -1
 	asking, cancel := context.WithTimeout(ctx, s.Options.Lease)
 	defer cancel()

@@ -13,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/messenger/hooks/hook"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/wait"
@@ -29,7 +30,7 @@ func someUsers(n int) (users []tidemark.Principal) {
 func (w *world) told(text string) map[string]int {
 	counts := map[string]int{}
 	for _, e := range w.backend.events() {
-		if e.Type == TypeUndelivered && e.Message.Body == text {
+		if e.Type == hook.TypeUndelivered && e.Message.Body == text {
 			counts[e.User]++
 		}
 	}
@@ -141,7 +142,7 @@ func TestFourWorkersNotifyThreeTimesAsFast(t *testing.T) {
 			w.options.UndeliveredAfter = 0
 			w.options.ClientOptions = append(w.options.ClientOptions,
 				client.WithDialOptions(grpc.WithChainUnaryInterceptor(slow)))
-			w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []Event) int {
+			w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []hook.Event) int {
 				time.Sleep(time.Duration(len(events)) * 10 * time.Millisecond)
 				return http.StatusNoContent
 			})

@@ -12,6 +12,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"tidemark/client"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/messenger/hooks/signature"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/rpctest"
@@ -46,7 +47,7 @@ func TestAnswersThatAreRetried(t *testing.T) {
 		bubble.Subtest(t, name, func(t *testing.T) {
 			w := newWorld(t, 1, rpctest.Options{})
 			w.serve()
-			w.backend.answerBy(func(rw http.ResponseWriter, r *http.Request, _ []Event) int {
+			w.backend.answerBy(func(rw http.ResponseWriter, r *http.Request, _ []hook.Event) int {
 				w.backend.answerBy(nil)
 				return c.answer(rw, r)
 			})
@@ -69,7 +70,7 @@ func TestEndlessAnswerIsCutOff(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
 		s := w.serve()
-		w.backend.answerBy(func(rw http.ResponseWriter, _ *http.Request, _ []Event) int {
+		w.backend.answerBy(func(rw http.ResponseWriter, _ *http.Request, _ []hook.Event) int {
 			for kilobytes := 0; ; kilobytes++ {
 				if _, err := rw.Write(make([]byte, 1024)); err != nil {
 					return http.StatusOK
@@ -113,8 +114,8 @@ func TestRefusedEventsAreKeptAndSentAgain(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
 		refuse := func(texts ...string) {
-			w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []Event) int {
-				if slices.ContainsFunc(events, func(e Event) bool { return slices.Contains(texts, e.Message.Body) }) {
+			w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []hook.Event) int {
+				if slices.ContainsFunc(events, func(e hook.Event) bool { return slices.Contains(texts, e.Message.Body) }) {
 					return http.StatusUnprocessableEntity
 				}
 				return http.StatusOK
@@ -125,7 +126,7 @@ func TestRefusedEventsAreKeptAndSentAgain(t *testing.T) {
 			w.say("conv/1", "alice", text)
 		}
 		w.options.FromStart = true
-		w.options.Events = []string{TypeMessage}
+		w.options.Events = []string{hook.TypeMessage}
 		s := w.serve()
 		w.expect("message conv/1 1 a", "message conv/1 3 b", "message conv/1 4 c", "message conv/1 7 d")
 		kept := must(w.Read(w.ctx, "hooks/test/refused")).Messages
@@ -160,7 +161,7 @@ func TestRefusedEventsAreKeptAndSentAgain(t *testing.T) {
 func TestEndpointWithASmallLimitGetsEverything(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
-		w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []Event) int {
+		w.backend.answerBy(func(_ http.ResponseWriter, _ *http.Request, events []hook.Event) int {
 			if len(events) > 10 {
 				return http.StatusRequestEntityTooLarge
 			}

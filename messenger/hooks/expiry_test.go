@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/longstop"
 )
@@ -43,9 +44,9 @@ func TestExpiredTextIsNotSentLate(t *testing.T) {
 		bubble.Subtest(t, name, func(t *testing.T) {
 			w := newChat(t)
 			w.options.Prefix = "conv/"
-			w.options.Events = []string{TypeMessage, TypeUndelivered}
+			w.options.Events = []string{hook.TypeMessage, hook.TypeUndelivered}
 			w.serve()
-			w.backend.answerBy(func(answer http.ResponseWriter, _ *http.Request, _ []Event) int {
+			w.backend.answerBy(func(answer http.ResponseWriter, _ *http.Request, _ []hook.Event) int {
 				if status == http.StatusTooManyRequests {
 					answer.Header().Set("Retry-After", "100")
 				}
@@ -63,7 +64,7 @@ func TestExpiredTextIsNotSentLate(t *testing.T) {
 				return server.Held+server.Refused == 0 && !server.Failing &&
 					slices.Contains(w.backend.summaries(), "message conv/1 1 gone")
 			})
-			if slices.ContainsFunc(w.backend.events(), func(e Event) bool { return e.Message != nil }) {
+			if slices.ContainsFunc(w.backend.events(), func(e hook.Event) bool { return e.Message != nil }) {
 				t.Errorf("the endpoint has %q", w.backend.summaries())
 			}
 		})
@@ -88,7 +89,7 @@ func TestAWithheldMessageHoldsUpItsEventAndNoNotification(t *testing.T) {
 		var clock longstop.Clock
 		w := newWorld(t, 1, clock.Options())
 		w.options.Prefix = "conv/"
-		w.options.Events = []string{TypeMessage, TypeUndelivered}
+		w.options.Events = []string{hook.TypeMessage, hook.TypeUndelivered}
 		w.options.UndeliveredAfter = time.Second
 		w.join("conv/1", "alice", "bob")
 		w.join("conv/2", "alice", "bob")
@@ -101,16 +102,16 @@ func TestAWithheldMessageHoldsUpItsEventAndNoNotification(t *testing.T) {
 		clock.Pass(w.cluster)
 		w.serve()
 		has := func(kind, text string) bool {
-			return slices.ContainsFunc(w.backend.events(), func(e Event) bool {
+			return slices.ContainsFunc(w.backend.events(), func(e hook.Event) bool {
 				return e.Type == kind && e.Message != nil && e.Message.Body == text
 			})
 		}
 		<-time.After(longstop.Length / 100)
-		w.eventually("the other notification has come", func() bool { return has(TypeUndelivered, "lasting") })
-		if slices.ContainsFunc(w.backend.events(), func(e Event) bool { return e.Timeline == "conv/1" }) {
+		w.eventually("the other notification has come", func() bool { return has(hook.TypeUndelivered, "lasting") })
+		if slices.ContainsFunc(w.backend.events(), func(e hook.Event) bool { return e.Timeline == "conv/1" }) {
 			t.Errorf("the endpoint has %q", w.backend.summaries())
 		}
 		must(w.SetLifetime(w.ctx, "conv/1", 0))
-		w.eventually("the event has its text", func() bool { return has(TypeMessage, "secret") })
+		w.eventually("the event has its text", func() bool { return has(hook.TypeMessage, "secret") })
 	})
 }

@@ -39,9 +39,9 @@ func (w *world) sayLevel15() {
 
 // fillLevel15 leaves a paused stream, a held timeline, and the request to give its first event up.
 func (w *world) fillLevel15() (s storedHook) {
-	w.options.Events = []string{TypeMessage, TypeUndelivered}
+	w.options.Events = []string{hook.TypeMessage, hook.TypeUndelivered}
 	w.serve().stop()
-	w.options.Events = []string{TypeMessage}
+	w.options.Events = []string{hook.TypeMessage}
 	w.options.Prefix = "conv/"
 	w.backend.failOnBad(http.StatusInternalServerError)
 	server := w.serve()
@@ -81,7 +81,7 @@ func TestLevel15Fixture(t *testing.T) {
 		}
 		if state.Held != 1 || len(state.Blocked) != 1 || state.Blocked[0].Timeline != "conv/1" ||
 			!state.Paused[hook.StreamUndelivered].Narrowed ||
-			!slices.Equal(state.Streams[hook.StreamChanges].Types, []string{TypeMessage}) {
+			!slices.Equal(state.Streams[hook.StreamChanges].Types, []string{hook.TypeMessage}) {
 			t.Errorf("the state is %+v", state)
 		}
 

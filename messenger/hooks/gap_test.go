@@ -125,7 +125,7 @@ func TestRestoreOfAStateWithoutAFeedSendsAGap(t *testing.T) {
 func TestNotificationsAfterARestore(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
-		w.options.Events = []string{TypeUndelivered}
+		w.options.Events = []string{hook.TypeUndelivered}
 		w.join("conv/1", "alice", "bob")
 		w.serve()
 		restore := w.backUp()
@@ -149,15 +149,15 @@ func TestNotificationsAfterARestore(t *testing.T) {
 func TestOtherSelectionDropsNothingInSilence(t *testing.T) {
 	const pending, later, gap = "message conv/1 1 pending", "message conv/1 2 later", "gap selection_changed"
 	for name, c := range map[string]struct {
-		change func(*Options)
+		change func(*hook.Options)
 		// meanwhile comes with the other selection, and afterwards with the first one again.
 		meanwhile, afterwards []string
 	}{
-		"other stream":   {func(o *Options) { o.Events = []string{TypeUndelivered} }, nil, []string{pending, later}},
-		"fewer types":    {func(o *Options) { o.Events = []string{TypeDeleted} }, []string{gap}, []string{later}},
-		"other prefix":   {func(o *Options) { o.Prefix = "conv/2" }, []string{gap}, []string{later}},
-		"without import": {func(o *Options) { o.Imported = false }, []string{gap, pending}, []string{later}},
-		"shorter prefix": {func(o *Options) { o.Prefix = "" }, []string{pending}, []string{gap, later}},
+		"other stream":   {func(o *hook.Options) { o.Events = []string{hook.TypeUndelivered} }, nil, []string{pending, later}},
+		"fewer types":    {func(o *hook.Options) { o.Events = []string{hook.TypeDeleted} }, []string{gap}, []string{later}},
+		"other prefix":   {func(o *hook.Options) { o.Prefix = "conv/2" }, []string{gap}, []string{later}},
+		"without import": {func(o *hook.Options) { o.Imported = false }, []string{gap, pending}, []string{later}},
+		"shorter prefix": {func(o *hook.Options) { o.Prefix = "" }, []string{pending}, []string{gap, later}},
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
 			w := newWorld(t, 1, rpctest.Options{})

@@ -20,6 +20,7 @@ import (
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/messenger/hooks/signature"
 	"tidemark/testbed/bare"
 	"tidemark/testbed/bubble"
@@ -62,11 +63,11 @@ type world struct {
 	cluster *rpctest.Cluster
 	admin   signin.Credentials
 	backend *backend
-	options Options
+	options hook.Options
 }
 
 func newWorld(t *testing.T, nodes int, o rpctest.Options) *world {
-	w := &world{t: t, ctx: t.Context(), cluster: rpctest.Start(t, nodes, o), options: DefaultOptions()}
+	w := &world{t: t, ctx: t.Context(), cluster: rpctest.Start(t, nodes, o), options: hook.DefaultOptions()}
 	if o.Secure {
 		w.admin = w.cluster.Certificates.AsAdmin
 	}
@@ -186,16 +187,16 @@ type backend struct {
 
 	mu sync.Mutex
 	// answer returns the status of a request; nil takes all.
-	answer   func(http.ResponseWriter, *http.Request, []Event) int
+	answer   func(http.ResponseWriter, *http.Request, []hook.Event) int
 	attempts []attempt
-	taken    []Event
+	taken    []hook.Event
 }
 
 type attempt struct {
 	at     time.Time
 	id     string
 	body   string
-	events []Event
+	events []hook.Event
 }
 
 func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -203,7 +204,7 @@ func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return
 	}
-	var request Request
+	var request hook.Request
 	if err := json.Unmarshal(body, &request); err != nil || request.Hook == "" || len(request.Events) == 0 {
 		b.t.Errorf("the body is %s: %v", body, err)
 	}
@@ -228,14 +229,14 @@ func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (b *backend) answerBy(answer func(http.ResponseWriter, *http.Request, []Event) int) {
+func (b *backend) answerBy(answer func(http.ResponseWriter, *http.Request, []hook.Event) int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.answer = answer
 }
 
 func (b *backend) answerAll(status int) {
-	b.answerBy(func(http.ResponseWriter, *http.Request, []Event) int { return status })
+	b.answerBy(func(http.ResponseWriter, *http.Request, []hook.Event) int { return status })
 }
 
 func (b *backend) tried() []attempt {
@@ -244,7 +245,7 @@ func (b *backend) tried() []attempt {
 	return slices.Clone(b.attempts)
 }
 
-func (b *backend) events() []Event {
+func (b *backend) events() []hook.Event {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Clone(b.taken)
@@ -258,7 +259,7 @@ func (b *backend) summaries() (all []string) {
 }
 
 // summary has the words of an event that are not empty.
-func summary(e *Event) string {
+func summary(e *hook.Event) string {
 	words := []string{e.Type, e.User, e.Device, string(e.Timeline), e.Role, e.Reason}
 	add := func(given bool, word ...any) {
 		if given {

@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/testbed/bubble"
 )
 
@@ -32,7 +33,7 @@ func newMutedChat(t *testing.T) *world {
 func TestEventsListTags(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newMutedChat(t)
-		w.options.Events = []string{TypeMessage, TypeRevision, TypeUndelivered}
+		w.options.Events = []string{hook.TypeMessage, hook.TypeRevision, hook.TypeUndelivered}
 		s := w.serve()
 		w.tag("one", "link", "@carol")
 		w.expect("message conv/1 1 one [link @carol]")

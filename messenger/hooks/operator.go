@@ -17,7 +17,7 @@ type Hook struct {
 	Name string `json:"name"`
 	// Status is active, failing, stopped, or silent if no server has reported within the lease.
 	Status string `json:"status"`
-	State
+	hook.State
 }
 
 // List returns the hooks that the caller may read, or only the one with a name that is not empty. The lag of a hook
@@ -29,7 +29,7 @@ func List(ctx context.Context, c *client.Client, name string) ([]Hook, error) {
 			return nil, err
 		}
 		h := Hook{Name: strings.TrimPrefix(string(head.ID), hook.Prefix)}
-		if head.Attributes[hook.StateAttribute] == "" || CheckName(h.Name) != nil || name != "" && h.Name != name {
+		if head.Attributes[hook.StateAttribute] == "" || hook.CheckName(h.Name) != nil || name != "" && h.Name != name {
 			continue
 		}
 		if h.State, err = hook.StateOf(&head); err != nil {
@@ -69,7 +69,7 @@ func (h *Hook) judge(age time.Duration) {
 
 // Skip asks the hook's server to give up some of State.Blocked, or all of them if there are no ids, and returns those.
 // The server moves them to the refused events. The request is durable, and the cluster's audit trail records it.
-func Skip(ctx context.Context, c *client.Client, name string, ids []string) ([]Blocked, error) {
+func Skip(ctx context.Context, c *client.Client, name string, ids []string) ([]hook.Blocked, error) {
 	head, err := hook.HeadOf(ctx, c, hook.TimelineOf(name))
 	if err != nil {
 		return nil, err
@@ -82,12 +82,12 @@ func Skip(ctx context.Context, c *client.Client, name string, ids []string) ([]B
 		return nil, err
 	}
 	for _, id := range ids {
-		if !slices.ContainsFunc(state.Blocked, func(b Blocked) bool { return b.ID == id }) {
+		if !slices.ContainsFunc(state.Blocked, func(b hook.Blocked) bool { return b.ID == id }) {
 			return nil, fmt.Errorf(
 				`the event %q does not block the hook %s; "tidemark hooks status" lists those that do`, id, name)
 		}
 	}
-	var skipped []Blocked
+	var skipped []hook.Blocked
 	var asked []string
 	for _, b := range state.Blocked {
 		if len(ids) == 0 || slices.Contains(ids, b.ID) {

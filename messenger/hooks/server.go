@@ -31,7 +31,7 @@ type Server struct {
 }
 
 // New checks the options, and returns a server that does nothing before Run.
-func New(o Options) (s *Server, err error) {
+func New(o hook.Options) (s *Server, err error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func New(o Options) (s *Server, err error) {
 	return s, nil
 }
 
-func (s *Server) activeState() *State {
+func (s *Server) activeState() *hook.State {
 	if t := s.active.Load(); t != nil {
 		return new(t.CurrentState())
 	}
@@ -114,10 +114,10 @@ func (s *Server) signIn(ctx context.Context) error {
 	needs := []need{
 		{read | tidemark.VerbAppend | tidemark.VerbTrim | tidemark.VerbRecipients, hook.Prefix + o.Name + "/"},
 	}
-	if o.WantsChanges() || o.Wants(TypeUndelivered) {
+	if o.WantsChanges() || o.Wants(hook.TypeUndelivered) {
 		needs = append(needs, need{read | tidemark.VerbChanges, o.Prefix})
 	}
-	if o.Wants(TypeUndelivered) {
+	if o.Wants(hook.TypeUndelivered) {
 		needs = append(needs,
 			need{ackAny, o.Prefix}, need{read | ackAny, tidemark.InboxPrefix}, need{read, tidemark.SettingsPrefix})
 	}
@@ -131,7 +131,7 @@ func (s *Server) signIn(ctx context.Context) error {
 			return err
 		}
 	}
-	if o.Wants(TypePresence) {
+	if o.Wants(hook.TypePresence) {
 		return s.checkGrant(ctx, tidemark.VerbAudit, "", "on the cluster, for the event presence")
 	}
 	return nil
@@ -153,11 +153,11 @@ type standby struct {
 	// own is the last term of this server.
 	own tidemark.SeqID
 	// state is the last one that this server has had or seen. It outlasts a restore of an older backup.
-	state State
+	state hook.State
 }
 
 // isFree reports whether no other server is active.
-func (w *standby) isFree(head *client.Timeline, state *State, lease time.Duration) bool {
+func (w *standby) isFree(head *client.Timeline, state *hook.State, lease time.Duration) bool {
 	if report := head.Attributes[hook.StateAttribute]; w.since.IsZero() || head.Last != w.term || report != w.report {
 		w.term = head.Last
 		w.report = report

@@ -68,7 +68,7 @@ func TestFailingHookHoldsUpNoOther(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
 		w.serve()
-		w.backend.answerBy(func(_ http.ResponseWriter, r *http.Request, _ []Event) int {
+		w.backend.answerBy(func(_ http.ResponseWriter, r *http.Request, _ []hook.Event) int {
 			if r.URL.Path == "/other" {
 				return http.StatusOK
 			}
@@ -92,7 +92,7 @@ func TestAtLeastOnceAndInOrder(t *testing.T) {
 			w.options.Batch = 4
 			faults, answers := rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
 			var mu sync.Mutex
-			w.backend.answerBy(func(http.ResponseWriter, *http.Request, []Event) int {
+			w.backend.answerBy(func(http.ResponseWriter, *http.Request, []hook.Event) int {
 				mu.Lock()
 				delay, status := answers.IntN(300), []int{200, 200, 200, 500}[answers.IntN(4)]
 				mu.Unlock()
@@ -123,7 +123,7 @@ func TestAtLeastOnceAndInOrder(t *testing.T) {
 }
 
 // countInOrder returns the number of different messages, and fails if one came before its predecessor.
-func countInOrder(t *testing.T, events []Event) int {
+func countInOrder(t *testing.T, events []hook.Event) int {
 	t.Helper()
 	last := map[tidemark.TimelineID]tidemark.SeqID{}
 	ids := map[string]bool{}
@@ -147,7 +147,7 @@ func TestGrants(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{Secure: true})
 		w.options.Credentials.TLS = w.admin.TLS
 		w.options.Credentials.Token = must(w.Access().CreateKey(w.ctx, "hooks", "hooks", 0)).Key
-		w.options.Events = Selectable()
+		w.options.Events = hook.Selectable()
 		w.options.Prefix = "conv/"
 		const read, ackAny = tidemark.VerbRead, tidemark.VerbAckAny
 		for _, g := range []tidemark.Grant{
@@ -235,7 +235,7 @@ func (g *gateway) answer(question *pb.SessionsQuestion) *pb.SessionsAnswer {
 func TestPresence(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{})
-		w.options.Events = []string{TypePresence}
+		w.options.Events = []string{hook.TypePresence}
 		g := &gateway{questions: make(chan *pb.SessionsQuestion, 100)}
 		go w.Sessions().Attach(w.ctx, g)
 		phone := &pb.Session{User: "alice", Device: "phone"}

@@ -40,7 +40,9 @@ type term struct {
 
 // beginTerm takes over from the server that has reported the state. remembered is the last state that this server has
 // seen before. The error wraps tidemark.ErrSequenceConflict if another server has begun a term since head was read.
-func (s *Server) beginTerm(ctx context.Context, head *client.Timeline, former, remembered State) (t *term, err error) {
+func (s *Server) beginTerm(
+	ctx context.Context, head *client.Timeline, former, remembered hook.State,
+) (t *term, err error) {
 	o := s.Options
 	t = &term{server: s}
 	// The positions come before the message. A server that stalls in between could otherwise store a later "now" than
@@ -175,7 +177,7 @@ func roundOf(stream *delivery.Stream) delivery.Round {
 }
 
 // report stores the state. The reply tells whether this server is still the active one.
-func (t *term) report(ctx context.Context, state State) error {
+func (t *term) report(ctx context.Context, state hook.State) error {
 	text, err := state.Encode()
 	if err != nil {
 		return err

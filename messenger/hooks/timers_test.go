@@ -7,12 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"tidemark/messenger/hooks/hook"
 	"tidemark/testbed/bubble"
 )
 
 func TestEventsHaveTheTermsAndTheExpiry(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newQuickChat(t, TypeMessage, TypeRevision)
+		w := newQuickChat(t, hook.TypeMessage, hook.TypeRevision)
 		w.options.WithoutContent = true
 		w.tag("root")
 		must(w.SetTimer(w.ctx, "conv/1", 20*time.Second))
@@ -37,7 +38,7 @@ func TestEventsHaveTheTermsAndTheExpiry(t *testing.T) {
 
 func TestNoRequestHasATextAfterItsExpiry(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		w := newQuickChat(t, TypeMessage)
+		w := newQuickChat(t, hook.TypeMessage)
 		w.options.UndeliveredAfter = 0
 		w.options.MaxBackoff = 50 * time.Millisecond
 		must(w.SetTimer(w.ctx, "conv/1", 2*time.Second))

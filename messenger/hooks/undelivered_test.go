@@ -13,6 +13,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/rpc"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/bubble"
@@ -22,7 +23,7 @@ import (
 // newChat returns a world whose hook sends undelivered events only, with alice and bob in conv/1 and conv/2.
 func newChat(t *testing.T) *world {
 	w := newWorld(t, 1, rpctest.Options{})
-	w.options.Events = []string{TypeUndelivered}
+	w.options.Events = []string{hook.TypeUndelivered}
 	w.join("conv/1", "alice", "bob")
 	w.join("conv/2", "alice", "bob")
 	return w
@@ -296,7 +297,7 @@ func TestNotificationsWaitForDialogs(t *testing.T) {
 		w := newWorld(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) {
 			o.ServerOptions = append(o.ServerOptions, grpc.ChainUnaryInterceptor(refuse))
 		}})
-		w.options.Events = []string{TypeMessage, TypeUndelivered}
+		w.options.Events = []string{hook.TypeMessage, hook.TypeUndelivered}
 		w.join("conv/1", "alice", "bob")
 		s := w.serve()
 		w.chat("conv/1", "hello")

@@ -18,7 +18,7 @@ import (
 	"syscall"
 	"testing"
 
-	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/messenger/hooks/signature"
 	"tidemark/testbed/localcluster"
 	"tidemark/testbed/must"
@@ -101,9 +101,9 @@ func TestHookServerIsKilledAmidARequest(t *testing.T) {
 	t.Parallel()
 	c := start(t, 1)
 	var requests atomic.Int32
-	var taken atomic.Pointer[hooks.Request]
+	var taken atomic.Pointer[hook.Request]
 	endpoint := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		var request hooks.Request
+		var request hook.Request
 		if json.NewDecoder(r.Body).Decode(&request) != nil {
 			return
 		}

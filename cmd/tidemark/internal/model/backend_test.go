@@ -11,7 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"tidemark/messenger/hooks"
 	"tidemark/messenger/hooks/hook"
 	"tidemark/testbed/bubble"
 )
@@ -33,7 +32,7 @@ type backend struct {
 
 	mu sync.Mutex
 	// heard has the first arrival of each event since the last restore, and seen their ids.
-	heard []hooks.Event
+	heard []hook.Event
 	seen  map[string]bool
 	// before has how many events of each room had come before the last restore. They may come again.
 	before map[roomID]int
@@ -42,9 +41,9 @@ type backend struct {
 	// judged is how many of the heard events were compared with the reference.
 	judged int
 	// badges has the last event with a badge for each user, also from before a restore.
-	badges map[user]hooks.Event
+	badges map[user]hook.Event
 	// shown has the notifications since the last restore that were not withdrawn.
-	shown map[notification]hooks.Event
+	shown map[notification]hook.Event
 	// uncorrected has the text that the message of a notification had when its user unblocked the sender.
 	uncorrected map[notification]string
 }
@@ -56,8 +55,8 @@ var channelModes = []string{
 
 func newBackend(w *world, seed uint64) *backend {
 	b := &backend{
-		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hooks.Event{},
-		shown: map[notification]hooks.Event{}, uncorrected: map[notification]string{}, firstServers: 2 - int(seed%2),
+		notifiesUnread: !w.chance(3), seen: map[string]bool{}, before: map[roomID]int{}, badges: map[user]hook.Event{},
+		shown: map[notification]hook.Event{}, uncorrected: map[notification]string{}, firstServers: 2 - int(seed%2),
 		channelPosts: channelModes[seed%uint64(len(channelModes))], workers: pick(w, []int{0, 2}), entitled: w.entitled,
 	}
 	b.server = bubble.StartHTTP(w.t, b, nil)
@@ -67,7 +66,7 @@ func newBackend(w *world, seed uint64) *backend {
 }
 
 func (b *backend) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	var request hooks.Request
+	var request hook.Request
 	if b.down.Load() || json.NewDecoder(r.Body).Decode(&request) != nil {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
@@ -102,13 +101,13 @@ func (b *backend) lines(r *room) (lines []string) {
 		switch {
 		case e.Timeline != r.id:
 		case e.Gone && e.SeqID <= r.imported && e.SeqID < r.first:
-		case e.Type == hooks.TypeMessage, e.Type == hooks.TypeRevision:
+		case e.Type == hook.TypeMessage, e.Type == hook.TypeRevision:
 			lines = append(lines, fmt.Sprint("entry ", e.SeqID))
-		case e.Type == hooks.TypeDeleted:
+		case e.Type == hook.TypeDeleted:
 			lines = append(lines, fmt.Sprint("deleted at ", e.SeqID))
-		case e.Type == hooks.TypeParticipants && e.Removed:
+		case e.Type == hook.TypeParticipants && e.Removed:
 			lines = append(lines, e.User+" is removed")
-		case e.Type == hooks.TypeParticipants:
+		case e.Type == hook.TypeParticipants:
 			lines = append(lines, fmt.Sprint(e.User, " is ", e.Role, " from ", e.FirstSeqID))
 		}
 	}
@@ -129,7 +128,7 @@ func (b *backend) noteRestore(lost, restored *reference) {
 	clear(b.shown)
 	clear(b.uncorrected)
 	// Neither the cluster nor the new hook server knows of a user whose inbox is younger than the backup.
-	maps.DeleteFunc(b.badges, func(u user, _ hooks.Event) bool { return len(restored.inboxes[u]) == 0 })
+	maps.DeleteFunc(b.badges, func(u user, _ hook.Event) bool { return len(restored.inboxes[u]) == 0 })
 	clear(b.seen)
 }
 
@@ -164,13 +163,13 @@ func (b *backend) judge(w *world) {
 	})
 }
 
-func isRestore(e hooks.Event) bool { return e.Type == hooks.TypeGap && e.Reason == "history_changed" }
+func isRestore(e hook.Event) bool { return e.Type == hook.TypeGap && e.Reason == "history_changed" }
 
 // compareContents judges what the new events say.
 func (b *backend) compareContents(ref *reference) error {
 	for ; b.judged < len(b.heard); b.judged++ {
 		e := &b.heard[b.judged]
-		if e.Type == hooks.TypeGap && !(b.owedGap && isRestore(*e)) {
+		if e.Type == hook.TypeGap && !(b.owedGap && isRestore(*e)) {
 			return fmt.Errorf("the backend hears of a gap: %+v", e)
 		}
 		if e.Message == nil {
@@ -181,7 +180,7 @@ func (b *backend) compareContents(ref *reference) error {
 			return fmt.Errorf("the backend hears of an entry that the cluster does not have: %+v", e)
 		}
 		m := r.at(e.SeqID)
-		if e.Type == hooks.TypeUndelivered {
+		if e.Type == hook.TypeUndelivered {
 			u := user(e.User)
 			needsNoName := b.channelPosts == hook.ChannelsMembers || b.channelPosts == hook.ChannelsTopic && m.isReply()
 			isMeant := slices.Contains(m.recipients, u) || m.posted && b.entitled[u][e.Message.Body] &&
@@ -190,7 +189,7 @@ func (b *backend) compareContents(ref *reference) error {
 				return fmt.Errorf("%s is notified of entry %d of %s, which is %+v", u, e.SeqID, r.id, m)
 			}
 		}
-		if e.Type == hooks.TypePosted && (b.channelPosts != hook.ChannelsTopic || !m.posted || m.silent) {
+		if e.Type == hook.TypePosted && (b.channelPosts != hook.ChannelsTopic || !m.posted || m.silent) {
 			return fmt.Errorf("the topic of %s gets entry %d, which is %+v", r.id, e.SeqID, m)
 		}
 		if m.revises != 0 {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/messenger/hooks"
 	"tidemark/messenger/hooks/hook"
 )
 
@@ -132,15 +131,15 @@ func postToChannel(w *world) bool {
 	if b.channelPosts == hook.ChannelsMembers {
 		b.awaitNotification(notification{u, r.id, post}, false)
 	}
-	b.awaitTopic(hooks.TypePosted, r, post)
+	b.awaitTopic(hook.TypePosted, r, post)
 	s.reviseAsBot(w, r, post, "")
-	b.awaitTopic(hooks.TypeRetracted, r, post)
+	b.awaitTopic(hook.TypeRetracted, r, post)
 	return true
 }
 
 // awaitTopic returns at once if the hook has no topics.
 func (b *backend) awaitTopic(event string, r *room, seq seqID) {
-	isIt := func(e hooks.Event) bool { return e.Type == event && e.Timeline == r.id && e.SeqID == seq }
+	isIt := func(e hook.Event) bool { return e.Type == event && e.Timeline == r.id && e.SeqID == seq }
 	await(func() error {
 		b.mu.Lock()
 		defer b.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 
 	"tidemark/client"
 	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/messenger/hooks/signature"
 )
 
@@ -24,7 +25,7 @@ func (b *backend) startHook(w *world) {
 }
 
 func (b *backend) startHookServer(w *world) {
-	o := hooks.DefaultOptions()
+	o := hook.DefaultOptions()
 	o.Name = "backend"
 	o.Prefix = "conv/"
 	o.URL = b.server.URL
@@ -39,7 +40,7 @@ func (b *backend) startHookServer(w *world) {
 	o.NotifyUnread = b.notifiesUnread
 	o.ChannelPosts = b.channelPosts
 	o.Workers = b.workers
-	o.Events = append(o.Events, hooks.TypeUndelivered, hooks.TypeCorrected)
+	o.Events = append(o.Events, hook.TypeUndelivered, hook.TypeCorrected)
 	server := must(hooks.New(o))
 	ctx, cancel := context.WithCancel(w.ctx)
 	ended := make(chan error, 1)

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/messenger/hooks"
 	"tidemark/messenger/hooks/hook"
 )
 
@@ -18,22 +17,22 @@ type notification struct {
 }
 
 // display shows or removes notifications as the manual says. The caller holds mu.
-func (b *backend) display(e *hooks.Event) {
+func (b *backend) display(e *hook.Event) {
 	named := notification{user(e.User), e.Timeline, e.SeqID}
 	switch {
-	case e.Type == hooks.TypeUndelivered && !e.Gone:
+	case e.Type == hook.TypeUndelivered && !e.Gone:
 		b.shown[named] = *e
-	case e.Type == hooks.TypeCorrected:
+	case e.Type == hook.TypeCorrected:
 		if shown, found := b.shown[named]; found {
 			shown.Message = e.Message
 			shown.Mention = e.Mention
 			b.shown[named] = shown
 		}
-	case e.Type != hooks.TypeWithdrawn:
+	case e.Type != hook.TypeWithdrawn:
 	case slices.Contains([]string{"recalled", "edited", "lost", "unfollowed"}, e.Reason):
 		delete(b.shown, named)
 	default:
-		maps.DeleteFunc(b.shown, func(n notification, shown hooks.Event) bool {
+		maps.DeleteFunc(b.shown, func(n notification, shown hook.Event) bool {
 			return n.user == named.user && n.room == named.room && shown.Thread == e.Thread && n.seq <= named.seq
 		})
 	}
@@ -103,7 +102,7 @@ func (b *backend) eventsSince(n notification) (lines []string) {
 }
 
 // compareTags requires that an event has the tags of the version whose text it has.
-func compareTags(e *hooks.Event, m *entry) error {
+func compareTags(e *hook.Event, m *entry) error {
 	want := m.tags
 	if i := slices.Index(m.former, e.Message.Body); i >= 0 {
 		want = m.formerTags[i]

@@ -9,7 +9,6 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/selftest"
-	"tidemark/messenger/hooks"
 	"tidemark/messenger/hooks/hook"
 )
 
@@ -113,25 +112,25 @@ func (s Set) ofHook() ([]tidemark.Grant, error) {
 	if s.Hook == "" {
 		return nil, errors.New("--hook must be given: the --name of the hook server")
 	}
-	if err := hooks.CheckName(s.Hook); err != nil {
+	if err := hook.CheckName(s.Hook); err != nil {
 		return nil, fmt.Errorf("--hook %w", err)
 	}
 	for _, event := range s.Events {
-		if !slices.Contains(hooks.Selectable(), event) {
-			return nil, fmt.Errorf("--events has %q; there are %s", event, strings.Join(hooks.Selectable(), ", "))
+		if !slices.Contains(hook.Selectable(), event) {
+			return nil, fmt.Errorf("--events has %q; there are %s", event, strings.Join(hook.Selectable(), ", "))
 		}
 	}
 	grants := []tidemark.Grant{{Verbs: manages, Scope: hook.Prefix + s.Hook}}
 	switch {
-	case slices.Contains(s.Events, hooks.TypeUndelivered):
+	case slices.Contains(s.Events, hook.TypeUndelivered):
 		grants = append(grants,
 			tidemark.Grant{Verbs: read | tidemark.VerbChanges | tidemark.VerbAckAny, Scope: s.Scope},
 			tidemark.Grant{Verbs: read | tidemark.VerbAckAny, Scope: tidemark.InboxPrefix},
 			tidemark.Grant{Verbs: read, Scope: tidemark.SettingsPrefix})
-	case !slices.Equal(s.Events, []string{hooks.TypePresence}):
+	case !slices.Equal(s.Events, []string{hook.TypePresence}):
 		grants = append(grants, tidemark.Grant{Verbs: read | tidemark.VerbChanges, Scope: s.Scope})
 	}
-	if slices.Contains(s.Events, hooks.TypePresence) {
+	if slices.Contains(s.Events, hook.TypePresence) {
 		grants = append(grants, tidemark.Grant{Verbs: tidemark.VerbAudit})
 	}
 	return grants, nil

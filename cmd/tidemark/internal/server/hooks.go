@@ -13,12 +13,13 @@ import (
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/reload"
 	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/messenger/hooks/signature"
 )
 
 // HooksConfig holds the settings of a hook server. Start from DefaultHooksConfig.
 type HooksConfig struct {
-	hooks.Options
+	hook.Options
 	// SecretFile has the secrets that sign requests. URLAuthorities is empty for those of the system.
 	SecretFile, URLAuthorities string
 	AdminListen                string
@@ -31,7 +32,7 @@ type HooksConfig struct {
 
 // DefaultHooksConfig returns the defaults.
 func DefaultHooksConfig() HooksConfig {
-	return HooksConfig{Options: hooks.DefaultOptions(), AdminListen: "127.0.0.1:7404"}
+	return HooksConfig{Options: hook.DefaultOptions(), AdminListen: "127.0.0.1:7404"}
 }
 
 const (
@@ -51,7 +52,7 @@ func (c *HooksConfig) complete() (err error) {
 	if err := startup.CheckAddress(hooksAdminFlag, c.AdminListen, false); err != nil {
 		return err
 	}
-	address, _ := hooks.ParseURL(c.URL) // Check has parsed it
+	address, _ := hook.ParseURL(c.URL) // Check has parsed it
 	plain := address.Scheme == "http"
 	switch {
 	case c.SecretFile == "":

@@ -14,7 +14,7 @@ import (
 
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
-	"tidemark/messenger/hooks"
+	"tidemark/messenger/hooks/hook"
 	"tidemark/messenger/hooks/signature"
 	"tidemark/testbed/child"
 	"tidemark/testbed/localcluster"
@@ -33,7 +33,7 @@ func (f devFlags) signs() bool { return f.hooks != "" || f.beforeAppend != "" }
 // checkHooks refuses wrong addresses before any process starts.
 func checkHooks(a *kit.App, f devFlags) error {
 	for flag, address := range map[string]string{"hooks": f.hooks, "before-append": f.beforeAppend} {
-		if _, err := hooks.ParseURL(address); err != nil && (address != "" || a.OnCommandLine(flag)) {
+		if _, err := hook.ParseURL(address); err != nil && (address != "" || a.OnCommandLine(flag)) {
 			return exit.Usagef("--%s %v", flag, err)
 		}
 	}
@@ -44,8 +44,8 @@ func checkHooks(a *kit.App, f devFlags) error {
 		if f.hooks == "" {
 			return exit.Usagef("--hooks-events needs --hooks")
 		}
-		if !slices.Contains(hooks.Selectable(), event) {
-			return exit.Usagef("--hooks-events has %q; there are %s", event, strings.Join(hooks.Selectable(), ", "))
+		if !slices.Contains(hook.Selectable(), event) {
+			return exit.Usagef("--hooks-events has %q; there are %s", event, strings.Join(hook.Selectable(), ", "))
 		}
 	}
 	if f.gateways == 0 && a.OnCommandLine("before-append") {
@@ -71,7 +71,7 @@ func startHooks(
 	}
 	// A backend in a container is not on loopback, and one that restarts often should not wait for a long backoff.
 	cmd := exec.Command(binary, "hooks", "serve", "--name", "dev", "--url", f.hooks, "--insecure",
-		"--secret-file", f.hooksSecretFile(), "--events", strings.Join(append(hooks.Basic(), f.hooksEvents...), ","),
+		"--secret-file", f.hooksSecretFile(), "--events", strings.Join(append(hook.Basic(), f.hooksEvents...), ","),
 		"--undelivered-after", "3s", "--max-backoff", "2s", "--hooks-admin-listen", f.hooksAdmin(),
 		fmt.Sprint("--notify-unread=", f.hooksNotifyUnread), "--endpoints", strings.Join(cluster.Endpoints(), ","),
 		"--log-level", a.Global.LogLevel, "--log-format", a.Global.LogFormat)

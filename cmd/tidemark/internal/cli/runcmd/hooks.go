@@ -65,8 +65,8 @@ credentials again when they change, and on SIGHUP.`,
 	flags.StringVar(&cfg.URLAuthorities, "url-ca", "",
 		"`file` with the authorities of the endpoint's certificate, instead of the system's")
 	flags.StringSliceVar(&cfg.Events, "events", cfg.Events,
-		"`types` of events to send, of "+strings.Join(hooks.Selectable(), ", "))
-	kit.Complete(cmd, "events", hooks.Selectable()...)
+		"`types` of events to send, of "+strings.Join(hook.Selectable(), ", "))
+	kit.Complete(cmd, "events", hook.Selectable()...)
 	flags.StringVar(&cfg.Prefix, "prefix", "", kit.PrefixUsage)
 	flags.BoolVar(&cfg.WithoutContent, "without-content", false, "leave out payloads and attributes")
 	flags.BoolVar(&cfg.Imported, "imported", false, "also send the messages that were imported as history")
@@ -85,7 +85,7 @@ credentials again when they change, and on SIGHUP.`,
 	return cmd
 }
 
-func addNotificationFlags(cmd *cobra.Command, cfg *hooks.Options) {
+func addNotificationFlags(cmd *cobra.Command, cfg *hook.Options) {
 	flags := cmd.Flags()
 	flags.DurationVar(&cfg.UndeliveredAfter, "undelivered-after", cfg.UndeliveredAfter,
 		"time in which a device must store a message, up to 24h")
@@ -97,13 +97,13 @@ func addNotificationFlags(cmd *cobra.Command, cfg *hooks.Options) {
 		"notify this many shares of the users at once, up to 16, beside the other servers with this flag")
 	flags.StringVar(&cfg.ChannelPosts, "channel-posts", cfg.ChannelPosts,
 		"`whom` a post in a channel notifies: only the named, also a push topic, or all unmuted members")
-	kit.Complete(cmd, "channel-posts", hooks.ChannelModes()...)
+	kit.Complete(cmd, "channel-posts", hook.ChannelModes()...)
 	flags.IntVar(&cfg.ChannelRate, "channel-rate", cfg.ChannelRate,
 		"most members of channels to check in a second, with --channel-posts topic or members")
 }
 
 func checkHookName(name string) error {
-	if err := hooks.CheckName(name); err != nil {
+	if err := hook.CheckName(name); err != nil {
 		return exit.Usagef("the name of a hook %v", err)
 	}
 	return nil
@@ -168,7 +168,7 @@ func hookRows(t *kit.Table, all []hooks.Hook) {
 	}
 }
 
-func blockedText(b hooks.Blocked) string {
+func blockedText(b hook.Blocked) string {
 	if b.Timeline == "" {
 		return fmt.Sprintf("the event %s (%s)", b.ID, b.Type)
 	}
