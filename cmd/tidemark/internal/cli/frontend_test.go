@@ -81,3 +81,12 @@ func TestCommandsShowWhatTheReaderMaySee(t *testing.T) {
 	}
 	s.want(0, "get conv/1 2 --reader bob", "shown")
 }
+
+func TestAnExactGrantCoversOneTimeline(t *testing.T) {
+	s := startSite(t)
+	s.admin(0, "grant chat-server read news --exact")
+	s.admin(0, "can read news --principal chat-server")
+	s.admin(1, "can read news/1 --principal chat-server")
+	s.admin(0, "grant chat-server read news")
+	s.admin(0, "can read news/1 --principal chat-server")
+}
