@@ -93,8 +93,8 @@ type Grant struct {
 	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
 	// verbs lists the actions that the grant allows or denies, at least one. The verbs on timelines are read, tail,
 	// append, append-as, ack, ack-any, revise, trim, delete, recipients, policy, import, changes, inspect and moderate.
-	// The verbs backup, audit, member and admin need an empty `scope`. The verbs sign-out and erase-user apply to users,
-	// and cannot be granted together with other verbs.
+	// The verbs `backup`, `audit`, `member` and `admin` need an empty `scope`. The verbs `sign-out` and `erase-user`
+	// apply to users, and cannot be granted together with other verbs.
 	Verbs []string `protobuf:"bytes,2,rep,name=verbs,proto3" json:"verbs,omitempty"`
 	// scope is the prefix of the timeline ids to which the grant applies. It matches only whole parts of an id, which "/"
 	// separates, and the part "{sub}" stands for the caller's name. If it is empty, the grant applies to the whole
@@ -106,13 +106,13 @@ type Grant struct {
 	// deny makes the grant deny its verbs. If it is false, the grant allows them.
 	Deny bool `protobuf:"varint,5,opt,name=deny,proto3" json:"deny,omitempty"`
 	// participants limits the grant to the conversations in which the caller is a participant, and to what the caller's
-	// role there allows. Such a grant can have only the verbs read, tail, append, revise and ack, and cannot deny. If the
-	// field is false, the grant applies whether or not the caller is a participant.
+	// role there allows. Such a grant can have only the verbs `read`, `tail`, `append`, `revise` and `ack`, and cannot
+	// deny. If the field is false, the grant applies whether or not the caller is a participant.
 	Participants bool `protobuf:"varint,6,opt,name=participants,proto3" json:"participants,omitempty"`
 	// as_user limits the grant, in a conversation, to the rights of the user whom a call names as its reader or sender.
-	// It has no effect in a timeline that never had participants. Such a grant can have only the verbs read, tail,
-	// append, revise and ack-any, and can set neither `deny` nor `participants`. If the field is false, the named user's
-	// rights do not limit the grant.
+	// It has no effect in a timeline that never had participants. Such a grant can have only the verbs `read`, `tail`,
+	// `append`, `revise` and `ack-any`, and can set neither `deny` nor `participants`. If the field is false, the named
+	// user's rights do not limit the grant.
 	AsUser        bool `protobuf:"varint,7,opt,name=as_user,json=asUser,proto3" json:"as_user,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -200,8 +200,8 @@ func (x *Grant) GetAsUser() bool {
 // RoleAssignment gives a principal all grants of a role.
 type RoleAssignment struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// principal is the name of the caller that has the role, 1 to 255 bytes. It is required. A principal can have at most
-	// 16 roles.
+	// principal is the name of the user or service that has the role, 1 to 255 bytes. It is required. A principal can
+	// have at most 16 roles.
 	Principal string `protobuf:"bytes,1,opt,name=principal,proto3" json:"principal,omitempty"`
 	// role is the name of the role without the prefix "role:", 1 to 128 bytes. It is required, and must not be
 	// "everyone".

@@ -38,10 +38,10 @@ const (
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceClient interface {
 	// ChangeAccess makes one change to the grants, roles, API keys or revocations. It returns when the change is in force
-	// on all members that the leader reaches, or after waiting about a second for them. It needs the verb admin. For
-	// revoke_principal of an end user, the verb sign-out on that user is enough.
+	// on all members that the leader reaches, or after waiting about a second for them. It needs the verb `admin`. For
+	// revoke_principal of an end user, the verb `sign-out` on that user is enough.
 	ChangeAccess(ctx context.Context, in *ChangeAccessRequest, opts ...grpc.CallOption) (*ChangeAccessResponse, error)
-	// ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb admin.
+	// ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb `admin`.
 	ListAccess(ctx context.Context, in *ListAccessRequest, opts ...grpc.CallOption) (*ListAccessResponse, error)
 	// WhoAmI returns the identity under which the node has authenticated the caller. It needs no grant.
 	WhoAmI(ctx context.Context, in *WhoAmIRequest, opts ...grpc.CallOption) (*WhoAmIResponse, error)
@@ -121,10 +121,10 @@ func (c *accessServiceClient) Record(ctx context.Context, in *RecordRequest, opt
 // "authorization: Bearer TOKEN" with an API key or a JSON Web Token.
 type AccessServiceServer interface {
 	// ChangeAccess makes one change to the grants, roles, API keys or revocations. It returns when the change is in force
-	// on all members that the leader reaches, or after waiting about a second for them. It needs the verb admin. For
-	// revoke_principal of an end user, the verb sign-out on that user is enough.
+	// on all members that the leader reaches, or after waiting about a second for them. It needs the verb `admin`. For
+	// revoke_principal of an end user, the verb `sign-out` on that user is enough.
 	ChangeAccess(context.Context, *ChangeAccessRequest) (*ChangeAccessResponse, error)
-	// ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb admin.
+	// ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb `admin`.
 	ListAccess(context.Context, *ListAccessRequest) (*ListAccessResponse, error)
 	// WhoAmI returns the identity under which the node has authenticated the caller. It needs no grant.
 	WhoAmI(context.Context, *WhoAmIRequest) (*WhoAmIResponse, error)

@@ -70,9 +70,9 @@ type GetArchiveStatusResponse struct {
 	StoredBytes uint64 `protobuf:"varint,3,opt,name=stored_bytes,json=storedBytes,proto3" json:"stored_bytes,omitempty"`
 	// garbage_objects is the number of objects that no longer belong to a run, and are waiting to be deleted.
 	GarbageObjects uint64 `protobuf:"varint,4,opt,name=garbage_objects,json=garbageObjects,proto3" json:"garbage_objects,omitempty"`
-	// owners lists the clusters that have written objects, the oldest first. For a caller with the verb admin, audit or
-	// member, the leader adds all other clusters that it finds in the archive's location. The list is empty if no owner
-	// is known.
+	// owners lists the clusters that have written objects, the oldest first. For a caller with the verb `admin`, `audit`
+	// or `member`, the leader adds all other clusters that it finds in the archive's location. The list is empty if no
+	// owner is known.
 	Owners []*ArchiveOwner `protobuf:"bytes,5,rep,name=owners,proto3" json:"owners,omitempty"`
 	// policies is the number of retention policies that set archive_after. If it is 0, the cluster archives nothing new.
 	Policies uint32 `protobuf:"varint,6,opt,name=policies,proto3" json:"policies,omitempty"`
@@ -220,11 +220,11 @@ type ArchiveOwner struct {
 	// foreign is true if the answering cluster does not descend from the owner, and needs none of its objects.
 	Foreign bool `protobuf:"varint,6,opt,name=foreign,proto3" json:"foreign,omitempty"`
 	// written_at is when another owner last renewed its marker, the object by which it shows that it is still running. It
-	// is absent if no marker is known. Only the leader reports it, and only to a caller with the verb admin, audit or
-	// member.
+	// is absent if no marker is known. Only the leader reports it, and only to a caller with the verb `admin`, `audit` or
+	// `member`.
 	WrittenAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=written_at,json=writtenAt,proto3" json:"written_at,omitempty"`
 	// silent is true if another owner is overdue in renewing its marker object, and has therefore probably stopped. Only
-	// the leader reports it, and only to a caller with the verb admin, audit or member.
+	// the leader reports it, and only to a caller with the verb `admin`, `audit` or `member`.
 	Silent        bool `protobuf:"varint,8,opt,name=silent,proto3" json:"silent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -326,7 +326,7 @@ type ArchiveNode struct {
 	// configured is true if the node was started with --archive.
 	Configured bool `protobuf:"varint,3,opt,name=configured,proto3" json:"configured,omitempty"`
 	// location is the address of the archive, such as s3://bucket/prefix. It is empty if the node has no archive, or if
-	// the caller has none of the verbs admin, audit and member.
+	// the caller has none of the verbs `admin`, `audit` and `member`.
 	Location string `protobuf:"bytes,4,opt,name=location,proto3" json:"location,omitempty"`
 	// grace is how long garbage is kept before its deletion while this node is the leader. It is absent if the node has
 	// no archive.
@@ -336,7 +336,7 @@ type ArchiveNode struct {
 	// last_failed_at is the time of the latest failure in the current series. It is absent if the archive works.
 	LastFailedAt *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=last_failed_at,json=lastFailedAt,proto3" json:"last_failed_at,omitempty"`
 	// failure is the error text of the latest failure. It is empty if the archive works, or if the caller has none of the
-	// verbs admin, audit and member.
+	// verbs `admin`, `audit` and `member`.
 	Failure string `protobuf:"bytes,8,opt,name=failure,proto3" json:"failure,omitempty"`
 	// waiting_timelines is the number of timelines that the leader still has to check for entries to archive. It is 0 on
 	// a follower.

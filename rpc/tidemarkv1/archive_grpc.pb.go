@@ -43,25 +43,25 @@ type ArchiveServiceClient interface {
 	GetArchiveStatus(ctx context.Context, in *GetArchiveStatusRequest, opts ...grpc.CallOption) (*GetArchiveStatusResponse, error)
 	// VerifyArchive checks one page of runs. It reads their objects from the object store, bypassing the cache, and
 	// recomputes their digest chains. It fails with ARCHIVE_UNAVAILABLE if it cannot tell whether an object is intact. It
-	// needs the verb audit.
+	// needs the verb `audit`.
 	VerifyArchive(ctx context.Context, in *VerifyArchiveRequest, opts ...grpc.CallOption) (*VerifyArchiveResponse, error)
 	// ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
 	// deletes after the grace period. The call fails with INVALID_ARGUMENT if a run of the page belongs to a timeline
-	// whose policy has archive_after, so remove that field from the policy first. It needs the verb admin.
+	// whose policy has archive_after, so remove that field from the policy first. It needs the verb `admin`.
 	ThawArchive(ctx context.Context, in *ThawArchiveRequest, opts ...grpc.CallOption) (*ThawArchiveResponse, error)
 	// CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
 	// garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
-	// or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb admin.
+	// or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb `admin`.
 	CollectArchive(ctx context.Context, in *CollectArchiveRequest, opts ...grpc.CallOption) (*CollectArchiveResponse, error)
 	// ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
-	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.
+	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb `admin`.
 	ClaimArchive(ctx context.Context, in *ClaimArchiveRequest, opts ...grpc.CallOption) (*ClaimArchiveResponse, error)
 	// AdoptArchive declares that another cluster that wrote to the archive no longer exists. This cluster then deletes
 	// those of the other's objects that it does not need. The call includes ClaimArchive, is idempotent, and needs the
-	// verb admin.
+	// verb `admin`.
 	AdoptArchive(ctx context.Context, in *AdoptArchiveRequest, opts ...grpc.CallOption) (*AdoptArchiveResponse, error)
 	// GiveUpRun abandons a run whose object is lost or damaged. The run's entries read as lost from then on, and the
-	// object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb admin.
+	// object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb `admin`.
 	GiveUpRun(ctx context.Context, in *GiveUpRunRequest, opts ...grpc.CallOption) (*GiveUpRunResponse, error)
 }
 
@@ -156,25 +156,25 @@ type ArchiveServiceServer interface {
 	GetArchiveStatus(context.Context, *GetArchiveStatusRequest) (*GetArchiveStatusResponse, error)
 	// VerifyArchive checks one page of runs. It reads their objects from the object store, bypassing the cache, and
 	// recomputes their digest chains. It fails with ARCHIVE_UNAVAILABLE if it cannot tell whether an object is intact. It
-	// needs the verb audit.
+	// needs the verb `audit`.
 	VerifyArchive(context.Context, *VerifyArchiveRequest) (*VerifyArchiveResponse, error)
 	// ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
 	// deletes after the grace period. The call fails with INVALID_ARGUMENT if a run of the page belongs to a timeline
-	// whose policy has archive_after, so remove that field from the policy first. It needs the verb admin.
+	// whose policy has archive_after, so remove that field from the policy first. It needs the verb `admin`.
 	ThawArchive(context.Context, *ThawArchiveRequest) (*ThawArchiveResponse, error)
 	// CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
 	// garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
-	// or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb admin.
+	// or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb `admin`.
 	CollectArchive(context.Context, *CollectArchiveRequest) (*CollectArchiveResponse, error)
 	// ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
-	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.
+	// Until then such a cluster only reads the archive. The call is idempotent, and needs the verb `admin`.
 	ClaimArchive(context.Context, *ClaimArchiveRequest) (*ClaimArchiveResponse, error)
 	// AdoptArchive declares that another cluster that wrote to the archive no longer exists. This cluster then deletes
 	// those of the other's objects that it does not need. The call includes ClaimArchive, is idempotent, and needs the
-	// verb admin.
+	// verb `admin`.
 	AdoptArchive(context.Context, *AdoptArchiveRequest) (*AdoptArchiveResponse, error)
 	// GiveUpRun abandons a run whose object is lost or damaged. The run's entries read as lost from then on, and the
-	// object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb admin.
+	// object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb `admin`.
 	GiveUpRun(context.Context, *GiveUpRunRequest) (*GiveUpRunResponse, error)
 	mustEmbedUnimplementedArchiveServiceServer()
 }

@@ -566,7 +566,7 @@ func (x *Job) GetHeldReason() string {
 type StatusRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// busiest asks for the cluster's busiest timelines and callers: this many by reads, this many by writes, and this
-	// many by time. It is at most 500, and needs the verb audit. If it is 0, the response has no load figures.
+	// many by time. It is at most 500, and needs the verb `audit`. If it is 0, the response has no load figures.
 	Busiest uint32 `protobuf:"varint,1,opt,name=busiest,proto3" json:"busiest,omitempty"`
 	// busiest_of_node limits the response to node_id and the load of the answering node. It needs a `busiest` above 0. If
 	// it is false, the response has the full status, and any load figures cover all members.
@@ -983,8 +983,9 @@ func (x *StatusResponse) GetBusiest() *Busiest {
 
 // Busiest describes the load of the calls that have ended in the last 60 to 70 seconds. A forwarded call counts once.
 //
-// The figures for single names are estimates. Among hundreds of names, the figures of a quiet one can be too low. After
-// 50,000 items within 10 seconds, a node samples the timelines of calls with 16 or more items.
+// The figures for single names are estimates. Among hundreds of names, the figures of a quiet one can be too low. A
+// node that has counted 50,000 timelines within 10 seconds counts only a sample of them in each large call, which is
+// one with 16 or more items.
 type Busiest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// timelines lists the timelines that are among the busiest by reads, by writes or by time. It is sorted by time, the
@@ -2604,8 +2605,8 @@ func (x *TakeSnapshotResponse) GetTerm() uint64 {
 type BackupRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// after names the last log entry of an earlier backup, and asks for an incremental backup with the log entries that
-	// follow. The call fails with LOG_TRIMMED if the node no longer has those entries. If the field is absent, the call
-	// sends a full backup.
+	// follow. That backup records its last entry, and `tidemark backup --after` reads it from there. The call fails with
+	// LOG_TRIMMED if the node no longer has those entries. If the field is absent, the call sends a full backup.
 	After *LogPlace `protobuf:"bytes,1,opt,name=after,proto3" json:"after,omitempty"`
 	// allow_stale has the node send what it has applied, without asking a leader. Such a backup may lack acknowledged
 	// writes. If the field is false, the node first confirms that it has every acknowledged write.

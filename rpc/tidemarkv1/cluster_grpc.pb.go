@@ -49,33 +49,33 @@ type ClusterServiceClient interface {
 	Status(ctx context.Context, in *StatusRequest, opts ...grpc.CallOption) (*StatusResponse, error)
 	// AddMember adds a node as a non-voter, which then catches up with the log. Adding a member again with the same
 	// address succeeds. The call fails with MEMBER_EXISTS if another member has the id or the address. It needs the verb
-	// member, but a node may add itself.
+	// `member`, but a node may add itself.
 	AddMember(ctx context.Context, in *AddMemberRequest, opts ...grpc.CallOption) (*AddMemberResponse, error)
 	// RemoveMember removes a member permanently: its data directory can never join again. The call fails with
-	// MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb member.
+	// MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb `member`.
 	RemoveMember(ctx context.Context, in *RemoveMemberRequest, opts ...grpc.CallOption) (*RemoveMemberResponse, error)
 	// PromoteMember makes a non-voter a voter. It fails with MEMBER_NOT_READY until the member has caught up, and
-	// succeeds if the member already is a voter. It needs the verb member, but a node may promote itself.
+	// succeeds if the member already is a voter. It needs the verb `member`, but a node may promote itself.
 	PromoteMember(ctx context.Context, in *PromoteMemberRequest, opts ...grpc.CallOption) (*PromoteMemberResponse, error)
-	// TransferLeadership makes another voter the leader. It needs the verb member.
+	// TransferLeadership makes another voter the leader. It needs the verb `member`.
 	TransferLeadership(ctx context.Context, in *TransferLeadershipRequest, opts ...grpc.CallOption) (*TransferLeadershipResponse, error)
 	// Drain prepares the answering node for a stop, or undoes that. A drained node gives up leadership, reports that it
 	// is not ready, and sends its clients to other nodes. It still votes and replicates the log. A restart ends the
 	// drain. The call fails with MEMBER_NOT_READY if the other voters could not form a quorum without the node. It needs
-	// the verb member.
+	// the verb `member`.
 	Drain(ctx context.Context, in *DrainRequest, opts ...grpc.CallOption) (*DrainResponse, error)
 	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once. Otherwise the cluster clock
 	// follows that median only slowly. Check the wall clocks first, because the cluster may then delete whatever is too
-	// old by the new time. The call needs the verb admin.
+	// old by the new time. The call needs the verb `admin`.
 	ResetClock(ctx context.Context, in *ResetClockRequest, opts ...grpc.CallOption) (*ResetClockResponse, error)
-	// TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb member.
+	// TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb `member`.
 	TakeSnapshot(ctx context.Context, in *TakeSnapshotRequest, opts ...grpc.CallOption) (*TakeSnapshotResponse, error)
 	// Backup streams a consistent copy of the answering node's state at one log index, or the log entries since an
 	// earlier backup. Unless allow_stale is set, the backup has every write that was acknowledged before the call. The
 	// call fails with NO_LEADER or NOT_CAUGHT_UP if the node cannot confirm that. A node runs one backup at a time. The
-	// call needs the verb backup.
+	// call needs the verb `backup`.
 	Backup(ctx context.Context, in *BackupRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[BackupResponse], error)
-	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
+	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb `audit`. The SDK's
 	// Audit and "tidemark audit --state" perform all steps.
 	//
 	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (`arm`). It
@@ -83,25 +83,25 @@ type ClusterServiceClient interface {
 	// states (`end`). The step `advance` is forwarded to the leader. The other steps apply to the answering node.
 	Audit(ctx context.Context, in *AuditRequest, opts ...grpc.CallOption) (*AuditResponse, error)
 	// Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
-	// usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
+	// usual deadline. It needs the verb `admin`. The SDK's Erase and "tidemark erase" perform all steps.
 	//
 	// The caller gets a log index (`begin`), waits until the members have applied it, and adds a further log entry
 	// (`advance`). It then calls each member until that member is done (`before`). The steps `begin` and `advance` are
 	// forwarded to the leader. The step `before` applies to the answering node.
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseResponse, error)
 	// ListUserErasures returns one page of the erasures of users that are still running, the oldest first. It is
-	// linearizable. It needs the verb audit, because it names the users.
+	// linearizable. It needs the verb `audit`, because it names the users.
 	ListUserErasures(ctx context.Context, in *ListUserErasuresRequest, opts ...grpc.CallOption) (*ListUserErasuresResponse, error)
 	// ReportBackup tells the answering node that a backup has begun, is stored or has failed, or that a schedule has
-	// ended. The other nodes learn of the report within seconds. The call needs the verb backup, and works without a
+	// ended. The other nodes learn of the report within seconds. The call needs the verb `backup`, and works without a
 	// leader.
 	//
 	// The optional metadata tidemark-backup-keep-for says how long the schedule keeps its backups, such as 336h. The
 	// archive's default grace period follows that time.
 	ReportBackup(ctx context.Context, in *ReportBackupRequest, opts ...grpc.CallOption) (*ReportBackupResponse, error)
 	// ReportDeadlines tells the answering node when the credentials of a gateway, search server or hook server expire, so
-	// that Status can warn in time. A report is valid for three minutes. The call needs the verb audit, or the verb
-	// changes in any scope.
+	// that Status can warn in time. A report is valid for three minutes. The call needs the verb `audit`, or the verb
+	// `changes` in any scope.
 	ReportDeadlines(ctx context.Context, in *ReportDeadlinesRequest, opts ...grpc.CallOption) (*ReportDeadlinesResponse, error)
 }
 
@@ -274,33 +274,33 @@ type ClusterServiceServer interface {
 	Status(context.Context, *StatusRequest) (*StatusResponse, error)
 	// AddMember adds a node as a non-voter, which then catches up with the log. Adding a member again with the same
 	// address succeeds. The call fails with MEMBER_EXISTS if another member has the id or the address. It needs the verb
-	// member, but a node may add itself.
+	// `member`, but a node may add itself.
 	AddMember(context.Context, *AddMemberRequest) (*AddMemberResponse, error)
 	// RemoveMember removes a member permanently: its data directory can never join again. The call fails with
-	// MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb member.
+	// MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb `member`.
 	RemoveMember(context.Context, *RemoveMemberRequest) (*RemoveMemberResponse, error)
 	// PromoteMember makes a non-voter a voter. It fails with MEMBER_NOT_READY until the member has caught up, and
-	// succeeds if the member already is a voter. It needs the verb member, but a node may promote itself.
+	// succeeds if the member already is a voter. It needs the verb `member`, but a node may promote itself.
 	PromoteMember(context.Context, *PromoteMemberRequest) (*PromoteMemberResponse, error)
-	// TransferLeadership makes another voter the leader. It needs the verb member.
+	// TransferLeadership makes another voter the leader. It needs the verb `member`.
 	TransferLeadership(context.Context, *TransferLeadershipRequest) (*TransferLeadershipResponse, error)
 	// Drain prepares the answering node for a stop, or undoes that. A drained node gives up leadership, reports that it
 	// is not ready, and sends its clients to other nodes. It still votes and replicates the log. A restart ends the
 	// drain. The call fails with MEMBER_NOT_READY if the other voters could not form a quorum without the node. It needs
-	// the verb member.
+	// the verb `member`.
 	Drain(context.Context, *DrainRequest) (*DrainResponse, error)
 	// ResetClock sets the cluster clock to the median of the voters' wall clocks at once. Otherwise the cluster clock
 	// follows that median only slowly. Check the wall clocks first, because the cluster may then delete whatever is too
-	// old by the new time. The call needs the verb admin.
+	// old by the new time. The call needs the verb `admin`.
 	ResetClock(context.Context, *ResetClockRequest) (*ResetClockResponse, error)
-	// TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb member.
+	// TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb `member`.
 	TakeSnapshot(context.Context, *TakeSnapshotRequest) (*TakeSnapshotResponse, error)
 	// Backup streams a consistent copy of the answering node's state at one log index, or the log entries since an
 	// earlier backup. Unless allow_stale is set, the backup has every write that was acknowledged before the call. The
 	// call fails with NO_LEADER or NOT_CAUGHT_UP if the node cannot confirm that. A node runs one backup at a time. The
-	// call needs the verb backup.
+	// call needs the verb `backup`.
 	Backup(*BackupRequest, grpc.ServerStreamingServer[BackupResponse]) error
-	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
+	// Audit performs one step in comparing the states of the nodes while they run. It needs the verb `audit`. The SDK's
 	// Audit and "tidemark audit --state" perform all steps.
 	//
 	// The caller chooses a log index that no node has reached, and has each node pin its state at that index (`arm`). It
@@ -308,25 +308,25 @@ type ClusterServiceServer interface {
 	// states (`end`). The step `advance` is forwarded to the leader. The other steps apply to the answering node.
 	Audit(context.Context, *AuditRequest) (*AuditResponse, error)
 	// Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
-	// usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
+	// usual deadline. It needs the verb `admin`. The SDK's Erase and "tidemark erase" perform all steps.
 	//
 	// The caller gets a log index (`begin`), waits until the members have applied it, and adds a further log entry
 	// (`advance`). It then calls each member until that member is done (`before`). The steps `begin` and `advance` are
 	// forwarded to the leader. The step `before` applies to the answering node.
 	Erase(context.Context, *EraseRequest) (*EraseResponse, error)
 	// ListUserErasures returns one page of the erasures of users that are still running, the oldest first. It is
-	// linearizable. It needs the verb audit, because it names the users.
+	// linearizable. It needs the verb `audit`, because it names the users.
 	ListUserErasures(context.Context, *ListUserErasuresRequest) (*ListUserErasuresResponse, error)
 	// ReportBackup tells the answering node that a backup has begun, is stored or has failed, or that a schedule has
-	// ended. The other nodes learn of the report within seconds. The call needs the verb backup, and works without a
+	// ended. The other nodes learn of the report within seconds. The call needs the verb `backup`, and works without a
 	// leader.
 	//
 	// The optional metadata tidemark-backup-keep-for says how long the schedule keeps its backups, such as 336h. The
 	// archive's default grace period follows that time.
 	ReportBackup(context.Context, *ReportBackupRequest) (*ReportBackupResponse, error)
 	// ReportDeadlines tells the answering node when the credentials of a gateway, search server or hook server expire, so
-	// that Status can warn in time. A report is valid for three minutes. The call needs the verb audit, or the verb
-	// changes in any scope.
+	// that Status can warn in time. A report is valid for three minutes. The call needs the verb `audit`, or the verb
+	// `changes` in any scope.
 	ReportDeadlines(context.Context, *ReportDeadlinesRequest) (*ReportDeadlinesResponse, error)
 	mustEmbedUnimplementedClusterServiceServer()
 }

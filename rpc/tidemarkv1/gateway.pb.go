@@ -92,8 +92,9 @@ type DeviceFrame struct {
 	// append must have the attribute tidemark.salt. The answer may then wait 100 ms for the echo, and later answers may
 	// overtake it. The field needs version 2. If it is false, the device receives its own message like any other.
 	AcceptEcho bool `protobuf:"varint,39,opt,name=accept_echo,json=acceptEcho,proto3" json:"accept_echo,omitempty"`
-	// accept_hash asks that the answer to this frame's list_participants leave out the participants, and carry
-	// participants_hash instead. If it is false, the answer lists the participants.
+	// accept_hash allows the answer to this frame's list_participants to leave out the participants. The last page then
+	// has participants_hash instead, and an earlier page has neither. The gateway may still list the participants, as it
+	// does if the field is false.
 	AcceptHash    bool `protobuf:"varint,50,opt,name=accept_hash,json=acceptHash,proto3" json:"accept_hash,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1159,7 +1160,7 @@ func (x *Hello) GetAnnounceLarge() bool {
 type Watch struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// presence lists up to 1,024 users. The session receives the presence of each at once, and after each change. That
-	// needs the verb read on presence/USER. If the list is empty, the session watches nobody's presence.
+	// needs the verb `read` on presence/USER. If the list is empty, the session watches nobody's presence.
 	Presence []string `protobuf:"bytes,1,rep,name=presence,proto3" json:"presence,omitempty"`
 	// receipts lists up to 32 timelines. The session receives a receipt whenever any reader acknowledges something in one
 	// of them. If the list is empty, the session watches no timeline's receipts.
@@ -2589,7 +2590,7 @@ type PushRequest struct {
 	// message_id identifies the message in 1 to 255 bytes, and makes a retry idempotent. It is required unless the header
 	// Idempotency-Key has the id, or the push is ephemeral.
 	MessageId string `protobuf:"bytes,1,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
-	// sender names who sends the message, in at most 255 bytes. A caller needs the verb append-as to leave it empty, or
+	// sender names who sends the message, in at most 255 bytes. A caller needs the verb `append-as` to leave it empty, or
 	// to name anyone but itself or one of its devices.
 	Sender string `protobuf:"bytes,2,opt,name=sender,proto3" json:"sender,omitempty"`
 	// type is the application's name for the kind of message. It has at most 255 bytes, and may be empty.

@@ -322,8 +322,9 @@ type SearchResponse struct {
 	Lag *durationpb.Duration `protobuf:"bytes,4,opt,name=lag,proto3" json:"lag,omitempty"`
 	// rebuilding is true while the server builds its index from scratch. Hits may then be missing.
 	Rebuilding bool `protobuf:"varint,5,opt,name=rebuilding,proto3" json:"rebuilding,omitempty"`
-	// indexed_prefix is the prefix of the ids of the timelines that the server indexes. It is empty if the server indexes
-	// all timelines, or if a gateway has merged the responses of several servers.
+	// indexed_prefix is the prefix of the ids of the timelines that the server indexes, or empty if it indexes all. In a
+	// response merged from several servers, it is what their prefixes have in common: no timeline without it was
+	// searched, but some with it may be on no server.
 	IndexedPrefix string `protobuf:"bytes,6,opt,name=indexed_prefix,json=indexedPrefix,proto3" json:"indexed_prefix,omitempty"`
 	// indexed_since is the server time before which no message was searched, because the server indexes only a window of
 	// time. It is absent if the server indexes messages of any age, and in a search for timelines.

@@ -37,7 +37,7 @@ type SearchServiceClient interface {
 	Search(ctx context.Context, in *SearchRequest, opts ...grpc.CallOption) (*SearchResponse, error)
 	// EraseIndex purges removed text from the index of the answering search server. It returns when no file of that
 	// server has text that was redacted, edited, trimmed or deleted before the call. That can take as long as a rewrite
-	// of the whole index. The call needs the verb admin, and gateways do not forward it.
+	// of the whole index. The call needs the verb `admin`, and gateways do not forward it.
 	EraseIndex(ctx context.Context, in *EraseIndexRequest, opts ...grpc.CallOption) (*EraseIndexResponse, error)
 }
 
@@ -81,7 +81,7 @@ type SearchServiceServer interface {
 	Search(context.Context, *SearchRequest) (*SearchResponse, error)
 	// EraseIndex purges removed text from the index of the answering search server. It returns when no file of that
 	// server has text that was redacted, edited, trimmed or deleted before the call. That can take as long as a rewrite
-	// of the whole index. The call needs the verb admin, and gateways do not forward it.
+	// of the whole index. The call needs the verb `admin`, and gateways do not forward it.
 	EraseIndex(context.Context, *EraseIndexRequest) (*EraseIndexResponse, error)
 	mustEmbedUnimplementedSearchServiceServer()
 }

@@ -28,8 +28,8 @@ type SignalRequest struct {
 	// timelines lists the 1 to 1,000 timelines whose followers receive the signal. It is required. A signal that a device
 	// receives has exactly one timeline.
 	Timelines []string `protobuf:"bytes,1,rep,name=timelines,proto3" json:"timelines,omitempty"`
-	// sender names who sends the signal, in at most 255 bytes. A caller needs the verb append-as to leave it empty, or to
-	// name anyone but itself or one of its devices.
+	// sender names who sends the signal, in at most 255 bytes. A caller needs the verb `append-as` to leave it empty, or
+	// to name anyone but itself or one of its devices.
 	Sender string `protobuf:"bytes,2,opt,name=sender,proto3" json:"sender,omitempty"`
 	// type is the application's name for the kind of signal, such as "typing". It has at most 255 bytes, and may be
 	// empty.
@@ -913,7 +913,7 @@ func (x *AttachRequest) GetUncheckedUsers() []string {
 // follow its conversation.
 type PassedSignal struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// signal is the signal to relay. It must name exactly one conversation, on which the gateway has the verb tail. The
+	// signal is the signal to relay. It must name exactly one conversation, on which the gateway has the verb `tail`. The
 	// leader drops any other signal.
 	Signal *SignalRequest `protobuf:"bytes,1,opt,name=signal,proto3" json:"signal,omitempty"`
 	// session identifies the device's session that sent the signal, by a number that its gateway chose. If it is not 0,
@@ -1136,11 +1136,11 @@ type AttachResponse struct {
 	// clock_micros is the current value of a monotonic clock of the leader, in microseconds. It is comparable only with
 	// other values of the same leader.
 	ClockMicros uint64 `protobuf:"varint,1,opt,name=clock_micros,json=clockMicros,proto3" json:"clock_micros,omitempty"`
-	// signals holds new signals for timelines on which the gateway has the verb tail. The leader drops signals if the
+	// signals holds new signals for timelines on which the gateway has the verb `tail`. The leader drops signals if the
 	// gateway does not keep up.
 	Signals []*SignalRequest `protobuf:"bytes,2,rep,name=signals,proto3" json:"signals,omitempty"`
 	// receipts holds new receipts of the watched timelines, and new read marks and floors of the gateway's users. It
-	// covers only timelines on which the gateway has the verb read. The leader drops receipts if the gateway does not
+	// covers only timelines on which the gateway has the verb `read`. The leader drops receipts if the gateway does not
 	// keep up.
 	Receipts []*Receipt `protobuf:"bytes,3,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// presence holds the presence of watched users, when a watch begins and after each change. The leader drops a value

@@ -44,14 +44,14 @@ type SessionServiceClient interface {
 	// read the timeline presence/USER.
 	GetPresence(ctx context.Context, in *GetPresenceRequest, opts ...grpc.CallOption) (*GetPresenceResponse, error)
 	// ListSessions asks all gateways for their sessions, and returns one page of them. It is meant for operators, and
-	// needs the verb audit.
+	// needs the verb `audit`.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
 	// CloseSession has a gateway close the session of one device. The device may then reconnect. The call needs the verb
-	// admin.
+	// `admin`.
 	CloseSession(ctx context.Context, in *CloseSessionRequest, opts ...grpc.CallOption) (*CloseSessionResponse, error)
 	// Attach opens the stream between a gateway and the leader, and only gateways need it. The stream ends when the
 	// leader changes. The gateway then opens a new one, and reports all its sessions and watches again. The call needs
-	// the verbs append and append-as on all of presence/.
+	// the verbs `append` and `append-as` on all of presence/.
 	Attach(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[AttachRequest, AttachResponse], error)
 }
 
@@ -132,14 +132,14 @@ type SessionServiceServer interface {
 	// read the timeline presence/USER.
 	GetPresence(context.Context, *GetPresenceRequest) (*GetPresenceResponse, error)
 	// ListSessions asks all gateways for their sessions, and returns one page of them. It is meant for operators, and
-	// needs the verb audit.
+	// needs the verb `audit`.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)
 	// CloseSession has a gateway close the session of one device. The device may then reconnect. The call needs the verb
-	// admin.
+	// `admin`.
 	CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error)
 	// Attach opens the stream between a gateway and the leader, and only gateways need it. The stream ends when the
 	// leader changes. The gateway then opens a new one, and reports all its sessions and watches again. The call needs
-	// the verbs append and append-as on all of presence/.
+	// the verbs `append` and `append-as` on all of presence/.
 	Attach(grpc.BidiStreamingServer[AttachRequest, AttachResponse]) error
 	mustEmbedUnimplementedSessionServiceServer()
 }

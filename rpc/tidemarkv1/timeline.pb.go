@@ -863,7 +863,7 @@ type AppendRequest struct {
 	// with MESSAGE_ID_CONFLICT.
 	MessageId string `protobuf:"bytes,2,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
 	// sender names the user, or `USER#DEVICE`, who sends the message, in at most 255 bytes. A message is never unread for
-	// its sender's user. Without this field, the message has no sender, which needs the verb append-as; see
+	// its sender's user. Without this field, the message has no sender, which needs the verb `append-as`; see
 	// docs/reference/access.md.
 	Sender string `protobuf:"bytes,3,opt,name=sender,proto3" json:"sender,omitempty"`
 	// type tells readers how to interpret the payload, in at most 255 bytes. The application chooses the values. It may
@@ -884,14 +884,14 @@ type AppendRequest struct {
 	// append is unconditional.
 	ExpectedLastSeqId *uint64 `protobuf:"varint,8,opt,name=expected_last_seq_id,json=expectedLastSeqId,proto3,oneof" json:"expected_last_seq_id,omitempty"`
 	// fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
-	// goes to the timeline's recipient set, if there is one. A retry never delivers again, even if this field or the set
-	// has changed.
+	// goes to the timeline's recipient set, which in a conversation has the inboxes of all participants. There are two
+	// exceptions, in which only an append with `FanOut.recipients` reaches the set: a conversation whose setting
+	// always_fan_out was turned off, and a set of a plain timeline that release 0.6 or earlier has stored and that has
+	// not changed since.
 	//
-	// In a conversation, the recipient set gets every message whatever this field says, if the setting always_fan_out is
-	// on, as it is by default, or if the call has only a participant's permissions.
-	//
-	// Two kinds of sets get only the messages that set `FanOut.recipients`: the set of a conversation in all other cases,
-	// and a set that has not changed since an upgrade; see docs/operate/upgrade.md.
+	// This field cannot keep a message from a conversation's set while always_fan_out is on, as it is by default, or if
+	// the caller may write there only because it is a participant, as with an end user's token. A quiet reaction reaches
+	// only its sender and the author of its message; see docs/reference/tags.md. A retry never delivers again.
 	FanOut *FanOut `protobuf:"bytes,9,opt,name=fan_out,json=fanOut,proto3" json:"fan_out,omitempty"`
 	// advance_sender_cursor also moves the sender's read mark in this timeline to the new message. The sender must then
 	// be a valid reader name, and not empty. Without it, no cursor moves.
@@ -1221,9 +1221,9 @@ type ReadRequest struct {
 	// cursor moves.
 	Ack *ReadAck `protobuf:"bytes,11,opt,name=ack,proto3" json:"ack,omitempty"`
 	// without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
-	// zeros. The verb inspect then suffices, unless the request names a reader. It cannot be combined with messages_only,
-	// `tags`, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
-	// messages come with their content.
+	// zeros. The verb `inspect` then suffices, unless the request names a reader. It cannot be combined with
+	// messages_only, `tags`, without_reactions, without_replies, without_expired, with_summaries or
+	// with_previous_digests. Without it, messages come with their content.
 	WithoutContent bool `protobuf:"varint,12,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// tags returns only the messages that have at least one of these tags; see docs/reference/tags.md. It takes up to 16
 	// tags, and cannot be combined with without_reactions, without_replies or without_content. Without it, the read does
@@ -3505,9 +3505,10 @@ type Cursor struct {
 	// participant's device shows the participant's floor. A timeline's list of cursors shows that floor only under the
 	// user's name, and 0 for the user's devices.
 	FloorSeqId uint64 `protobuf:"varint,7,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	// unread counts the messages after the read mark and not before the floor. It leaves out redacted and silent
-	// messages, and those of the reader's own user, which is the part of the name before the first "#"; see
-	// docs/concepts/unread-counts.md. It is present only in Sync, and in ListCursors by reader.
+	// unread counts the messages after the read mark, except those that the floor hides. It leaves out redacted and
+	// silent messages, replies in collapsed threads that the user does not follow, and the messages of the reader's own
+	// user, which is the part of the name before the first "#"; see docs/concepts/unread-counts.md. It is present only in
+	// Sync, and in ListCursors by reader.
 	Unread *uint64 `protobuf:"varint,8,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
 	// last_server_time is the server time of the timeline's last entry, which may record an edit, a redaction or an
 	// expiry. In ListCursors by reader, it is instead the server time of the newest message that is not silent. If the
@@ -4214,8 +4215,8 @@ func (x *Source) GetGone() bool {
 
 type AppendBatchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// items lists 1 to 1,024 appends, of at most 4 MiB together, which are applied in order. Together they may deliver to
-	// at most 20,000 inboxes.
+	// items lists 1 to 1,024 appends, of at most 4 MiB together, which are applied in order. Together they may make at
+	// most 20,000 deliveries to inboxes. Beyond any of these limits, the whole call is refused.
 	Items []*AppendRequest `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
 	// atomic applies all items or none, in one Raft log entry of at most 512 KiB. If one item fails, the others fail with
 	// BATCH_ABORTED. Without it, each item succeeds or fails by itself.
@@ -5171,7 +5172,7 @@ type GetRequest struct {
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// without_content leaves out the message's payload and attributes, and sets all digests and content hashes to zeros.
-	// The verb inspect then suffices. Without it, the message comes with its content.
+	// The verb `inspect` then suffices. Without it, the message comes with its content.
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// reader names the user, or `USER#DEVICE`, for whom the caller asks. In a conversation, the call returns only what
 	// that user's own token would get. Unlike Read, the call also returns an entry before the reader's floor. Without it,
@@ -5990,13 +5991,13 @@ type ChangesRequest struct {
 	// and any other stream waits only until the node has reached its start.
 	Consistency *Consistency `protobuf:"bytes,4,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
-	// zeros. The verb inspect then suffices. Without it, messages come with their content.
+	// zeros. The verb `inspect` then suffices. Without it, messages come with their content.
 	WithoutContent bool `protobuf:"varint,5,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// with_participants also delivers joins, removals and other changes of participants. Without it, the stream leaves
 	// those out.
 	WithParticipants bool `protobuf:"varint,6,opt,name=with_participants,json=withParticipants,proto3" json:"with_participants,omitempty"`
 	// with_dialogs also delivers the changes of dialogs, which hold each user's state in a conversation, wherever the
-	// caller has the verb read. A user's mark in an inbox and the deletion of a user's settings count as such changes,
+	// caller has the verb `read`. A user's mark in an inbox and the deletion of a user's settings count as such changes,
 	// whatever the prefix. Without it, the stream leaves those out.
 	WithDialogs bool `protobuf:"varint,7,opt,name=with_dialogs,json=withDialogs,proto3" json:"with_dialogs,omitempty"`
 	// with_inboxes adds to each appended message the inbox entries that refer to it. Without it, `Change.inboxes` is
@@ -8060,7 +8061,7 @@ func (x *SetParticipantsRequest) GetChannelAbove() uint32 {
 type SetParticipantsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// conversation holds the version, size and settings after the call. It is absent if the caller has only removed
-	// itself and lacks the verb recipients.
+	// itself and lacks the verb `recipients`.
 	Conversation *Conversation `protobuf:"bytes,1,opt,name=conversation,proto3" json:"conversation,omitempty"`
 	// message is the result of appending the request's `message`. It is absent if the request has none.
 	Message *AppendResponse `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
@@ -8138,7 +8139,7 @@ type ListParticipantsRequest struct {
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,5,opt,name=consistency,proto3" json:"consistency,omitempty"`
 	// kept_deletions lists what former participants have cleared or hidden of the conversation, in place of its
-	// participants. It requires `timeline` and the verb ack-any. Without it, the call lists participants.
+	// participants. It requires `timeline` and the verb `ack-any`. Without it, the call lists participants.
 	KeptDeletions bool `protobuf:"varint,6,opt,name=kept_deletions,json=keptDeletions,proto3" json:"kept_deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8993,7 +8994,7 @@ type UpdateTimelineRequest struct {
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// set adds or overwrites these attributes, and may be empty. Other attributes stay, and all together may have at most
 	// 4 KiB of keys and values. The keys tidemark.timer and tidemark.lifetime make messages expire, and changing them
-	// needs the verb trim; see docs/reference/tags.md.
+	// needs the verb `trim`; see docs/reference/tags.md.
 	Set map[string]string `protobuf:"bytes,2,rep,name=set,proto3" json:"set,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// remove lists the distinct keys of the attributes to remove, and may be empty. A key must not also be in `set`. A
 	// key that the timeline lacks is ignored.
@@ -9122,7 +9123,7 @@ type ExplainRequest struct {
 	// is 4 MiB.
 	MaxBytes uint32 `protobuf:"varint,5,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"`
 	// without_content leaves out the message's payload and attributes, and sets all digests and content hashes to zeros.
-	// The verb inspect then suffices. Without it, the message comes with its content.
+	// The verb `inspect` then suffices. Without it, the message comes with its content.
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// without_replicas leaves `replicas` and pushed_to empty. Without it, the node asks the other nodes and the gateways,
 	// and may have to wait for them.
@@ -9256,7 +9257,7 @@ type ExplainResponse struct {
 	Truncated bool `protobuf:"varint,12,opt,name=truncated,proto3" json:"truncated,omitempty"`
 	// pushed_to lists the open sessions to which a gateway has pushed the message, or its entry in one of the listed
 	// inboxes. It covers only the gateways that answer in time. It is empty with without_replicas, and if the caller
-	// lacks the verb audit.
+	// lacks the verb `audit`.
 	PushedTo []*Session `protobuf:"bytes,13,rep,name=pushed_to,json=pushedTo,proto3" json:"pushed_to,omitempty"`
 	// user says why the request's `user` has or lacks the message. It is absent if the request names no user.
 	User          *ExplainedUser `protobuf:"bytes,14,opt,name=user,proto3" json:"user,omitempty"`
@@ -9807,7 +9808,7 @@ type ReviseRequest struct {
 	// other ids in the timeline, and must be repeated in a retry.
 	MessageId string `protobuf:"bytes,4,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
 	// sender names the user, or `USER#DEVICE`, who makes the revision, in at most 255 bytes. The message keeps its own
-	// sender. Without it, the revision entry has no sender, except that a redaction by the verb moderate can get the
+	// sender. Without it, the revision entry has no sender, except that a redaction by the verb `moderate` can get the
 	// caller's name.
 	Sender string `protobuf:"bytes,5,opt,name=sender,proto3" json:"sender,omitempty"`
 	// One of the two is required.
@@ -10702,7 +10703,7 @@ type ImportRequest struct {
 	// trimmed imports a timeline of which all entries were trimmed, in place of `items`. It is the last trimmed entry,
 	// with only seq_id, server_time and `digest`. The next append follows that entry.
 	Trimmed *Message `protobuf:"bytes,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
-	// marks marks imported history as read, in place of `items`. It needs the verb ack-any instead of import, and the
+	// marks marks imported history as read, in place of `items`. It needs the verb `ack-any` instead of import, and the
 	// response has only `position`. A call that fails may have set the marks of some users.
 	Marks         *ImportedMarks `protobuf:"bytes,5,opt,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -11119,7 +11120,7 @@ type GetTimelineRequest struct {
 	Timeline string `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// consistency says how fresh the data must be. Without it, the read is linearizable.
 	Consistency *Consistency `protobuf:"bytes,2,opt,name=consistency,proto3" json:"consistency,omitempty"`
-	// without_content sets the timeline's digests to zeros, but still returns its attributes. The verb inspect then
+	// without_content sets the timeline's digests to zeros, but still returns its attributes. The verb `inspect` then
 	// suffices. Without it, the response has the digests.
 	WithoutContent bool `protobuf:"varint,3,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	unknownFields  protoimpl.UnknownFields
@@ -11258,7 +11259,7 @@ type ListTimelinesRequest struct {
 	// prefix, and cannot be combined with page_token. Without it, the call returns timelines.
 	CountOnly bool `protobuf:"varint,5,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
 	// without_content sets the timelines' digests to zeros, but still returns their attributes. The listing then also
-	// covers the timelines on which the caller has only the verb inspect. Without it, the response has the digests.
+	// covers the timelines on which the caller has only the verb `inspect`. Without it, the response has the digests.
 	WithoutContent bool `protobuf:"varint,6,opt,name=without_content,json=withoutContent,proto3" json:"without_content,omitempty"`
 	// order sorts the timelines by size or activity. Each page then visits every timeline with the prefix, and a timeline
 	// that changes between two pages may appear on both or on neither. Without it, the timelines come in byte order of
@@ -11447,8 +11448,8 @@ type Dialog struct {
 	ReadSeqId uint64 `protobuf:"varint,5,opt,name=read_seq_id,json=readSeqId,proto3" json:"read_seq_id,omitempty"`
 	// floor_seq_id is the user's floor: entries before this SeqId are hidden from the user. It is 0 if there is no floor.
 	FloorSeqId uint64 `protobuf:"varint,6,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
-	// unread counts the messages after the user's read mark and floor. It leaves out the user's own messages, redacted
-	// and silent ones, and replies in collapsed threads that the user does not follow; see
+	// unread counts the messages after the user's read mark, except those that the floor hides. It leaves out the user's
+	// own messages, redacted and silent ones, and replies in collapsed threads that the user does not follow; see
 	// docs/concepts/unread-counts.md.
 	Unread uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
 	// muted is true if the user has muted the conversation. Its messages then do not count in `UnreadTotals.badge`.
@@ -11770,7 +11771,7 @@ type UnreadTotals struct {
 	UnreadDialogs uint64 `protobuf:"varint,3,opt,name=unread_dialogs,json=unreadDialogs,proto3" json:"unread_dialogs,omitempty"`
 	// badge_dialogs counts the dialogs that are not muted, and that have unread messages or are marked as unread.
 	BadgeDialogs uint64 `protobuf:"varint,4,opt,name=badge_dialogs,json=badgeDialogs,proto3" json:"badge_dialogs,omitempty"`
-	// mentions counts the unread messages that mention the user, in all dialogs.
+	// mentions counts the unread messages with the tag @USER or @all, in all dialogs, including the muted ones.
 	Mentions uint64 `protobuf:"varint,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
 	// muted_mentions counts the unread messages that mention the user in muted dialogs, which `badge` leaves out.
 	MutedMentions uint64 `protobuf:"varint,6,opt,name=muted_mentions,json=mutedMentions,proto3" json:"muted_mentions,omitempty"`
@@ -11902,7 +11903,7 @@ type DialogUpdate struct {
 	// follow_threads and leave_threads together.
 	LeaveThreads []uint64 `protobuf:"varint,15,rep,packed,name=leave_threads,json=leaveThreads,proto3" json:"leave_threads,omitempty"`
 	// removed_before_seq_id imports a KeptDeletion for a former participant, who needs no dialog. It needs the verb
-	// ack-any. The update must have floor_seq_id or hide_before_seq_id, and no other change. With 0, the update is an
+	// `ack-any`. The update must have floor_seq_id or hide_before_seq_id, and no other change. With 0, the update is an
 	// ordinary one.
 	RemovedBeforeSeqId uint64 `protobuf:"varint,16,opt,name=removed_before_seq_id,json=removedBeforeSeqId,proto3" json:"removed_before_seq_id,omitempty"`
 	unknownFields      protoimpl.UnknownFields
@@ -12186,7 +12187,7 @@ func (x *UpdateDialogsResponse) GetVersion() uint64 {
 type ListDialogsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// user is the name of the user whose dialogs to list. It is required. For a user other than itself, the caller needs
-	// the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+	// the verb `ack-any`. The caller sees the same timelines as in ListCursors for that user.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// prefix restricts the list and the totals to the timelines whose ids begin with it. Without it, they cover all of
 	// the user's dialogs.
@@ -12392,7 +12393,7 @@ func (x *ListDialogsResponse) GetHistory() *History {
 type SyncDialogsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// user is the name of the user whose dialogs to sync. It is required. For a user other than itself, the caller needs
-	// the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+	// the verb `ack-any`. The caller sees the same timelines as in ListCursors for that user.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// prefix restricts the dialogs and the totals to the timelines whose ids begin with it. Without it, they cover all of
 	// the user's dialogs.
@@ -13889,7 +13890,7 @@ func (x *Thread) GetNextMentionSeqId() uint64 {
 type ListThreadsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// user is the name of the user whose threads to list. It is required. For a user other than itself, the caller needs
-	// the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+	// the verb `ack-any`. The caller sees the same timelines as in ListCursors for that user.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// prefix restricts the list to the conversations whose ids begin with it. Without it, the list covers all of the
 	// user's conversations.
@@ -14086,7 +14087,7 @@ func (x *ListThreadsResponse) GetAppliedIndex() uint64 {
 type UpdateBlocksRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// user is the name of the user whose list of blocked users changes. It is required. For a user other than itself, the
-	// caller needs the verb append-as on the timeline settings/USER.
+	// caller needs the verb `append-as` on the timeline settings/USER.
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// block lists other users to block. A user who is already blocked is no error. One call needs 1 to 100 distinct users
 	// in `block` and `unblock` together, and a user can block at most 1,000 in total.

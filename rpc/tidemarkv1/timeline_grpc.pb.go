@@ -169,18 +169,18 @@ type TimelineServiceClient interface {
 	// UpdateBlocks blocks and unblocks other users for one user. It is idempotent. See docs/build/blocking.md for the
 	// effects.
 	UpdateBlocks(ctx context.Context, in *UpdateBlocksRequest, opts ...grpc.CallOption) (*UpdateBlocksResponse, error)
-	// ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb backup, may call
+	// ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb `backup`, may call
 	// it.
 	ListBlocks(ctx context.Context, in *ListBlocksRequest, opts ...grpc.CallOption) (*ListBlocksResponse, error)
 	// FindUser searches all timelines for a user's messages, cursors and places in recipient sets. Each call does one
-	// step of the search. It is linearizable, and needs the verb admin.
+	// step of the search. It is linearizable, and needs the verb `admin`.
 	FindUser(ctx context.Context, in *FindUserRequest, opts ...grpc.CallOption) (*FindUserResponse, error)
 	// EraseUser revokes a user's current credentials, starts a background job that erases the user, and returns without
 	// waiting for the job. A retry is safe, but adds a pass to a running job, so poll with GetUserErasure instead. The
-	// call needs the verb erase-user on the user. See docs/concepts/deletion.md for what is erased.
+	// call needs the verb `erase-user` on the user. See docs/concepts/deletion.md for what is erased.
 	EraseUser(ctx context.Context, in *EraseUserRequest, opts ...grpc.CallOption) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser started for a user. It is linearizable, and needs the verb
-	// erase-user on the user.
+	// `erase-user` on the user.
 	GetUserErasure(ctx context.Context, in *GetUserErasureRequest, opts ...grpc.CallOption) (*GetUserErasureResponse, error)
 	// UpdateTimeline changes the attributes of a timeline, and creates the timeline if it does not exist.
 	UpdateTimeline(ctx context.Context, in *UpdateTimelineRequest, opts ...grpc.CallOption) (*UpdateTimelineResponse, error)
@@ -709,18 +709,18 @@ type TimelineServiceServer interface {
 	// UpdateBlocks blocks and unblocks other users for one user. It is idempotent. See docs/build/blocking.md for the
 	// effects.
 	UpdateBlocks(context.Context, *UpdateBlocksRequest) (*UpdateBlocksResponse, error)
-	// ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb backup, may call
+	// ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb `backup`, may call
 	// it.
 	ListBlocks(context.Context, *ListBlocksRequest) (*ListBlocksResponse, error)
 	// FindUser searches all timelines for a user's messages, cursors and places in recipient sets. Each call does one
-	// step of the search. It is linearizable, and needs the verb admin.
+	// step of the search. It is linearizable, and needs the verb `admin`.
 	FindUser(context.Context, *FindUserRequest) (*FindUserResponse, error)
 	// EraseUser revokes a user's current credentials, starts a background job that erases the user, and returns without
 	// waiting for the job. A retry is safe, but adds a pass to a running job, so poll with GetUserErasure instead. The
-	// call needs the verb erase-user on the user. See docs/concepts/deletion.md for what is erased.
+	// call needs the verb `erase-user` on the user. See docs/concepts/deletion.md for what is erased.
 	EraseUser(context.Context, *EraseUserRequest) (*EraseUserResponse, error)
 	// GetUserErasure returns the last job that EraseUser started for a user. It is linearizable, and needs the verb
-	// erase-user on the user.
+	// `erase-user` on the user.
 	GetUserErasure(context.Context, *GetUserErasureRequest) (*GetUserErasureResponse, error)
 	// UpdateTimeline changes the attributes of a timeline, and creates the timeline if it does not exist.
 	UpdateTimeline(context.Context, *UpdateTimelineRequest) (*UpdateTimelineResponse, error)

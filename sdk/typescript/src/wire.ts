@@ -150,8 +150,9 @@ export interface DeviceFrame {
    */
   accept_echo?: boolean;
   /**
-   * accept_hash asks that the answer to this frame's list_participants leave out the participants, and carry
-   * participants_hash instead. If it is false, the answer lists the participants.
+   * accept_hash allows the answer to this frame's list_participants to leave out the participants. The last page then
+   * has participants_hash instead, and an earlier page has neither. The gateway may still list the participants, as it
+   * does if the field is false.
    */
   accept_hash?: boolean;
 }
@@ -370,7 +371,7 @@ export interface AppendRequest {
   message_id?: string;
   /**
    * sender names the user, or `USER#DEVICE`, who sends the message, in at most 255 bytes. A message is never unread for
-   * its sender's user. Without this field, the message has no sender, which needs the verb append-as; see
+   * its sender's user. Without this field, the message has no sender, which needs the verb `append-as`; see
    * docs/reference/access.md.
    */
   sender?: string;
@@ -401,14 +402,14 @@ export interface AppendRequest {
   expected_last_seq_id?: string;
   /**
    * fan_out chooses the inboxes that get an entry for the message, atomically with the append. Without it, the message
-   * goes to the timeline's recipient set, if there is one. A retry never delivers again, even if this field or the set
-   * has changed.
+   * goes to the timeline's recipient set, which in a conversation has the inboxes of all participants. There are two
+   * exceptions, in which only an append with `FanOut.recipients` reaches the set: a conversation whose setting
+   * always_fan_out was turned off, and a set of a plain timeline that release 0.6 or earlier has stored and that has
+   * not changed since.
    *
-   * In a conversation, the recipient set gets every message whatever this field says, if the setting always_fan_out is
-   * on, as it is by default, or if the call has only a participant's permissions.
-   *
-   * Two kinds of sets get only the messages that set `FanOut.recipients`: the set of a conversation in all other cases,
-   * and a set that has not changed since an upgrade; see docs/operate/upgrade.md.
+   * This field cannot keep a message from a conversation's set while always_fan_out is on, as it is by default, or if
+   * the caller may write there only because it is a participant, as with an end user's token. A quiet reaction reaches
+   * only its sender and the author of its message; see docs/reference/tags.md. A retry never delivers again.
    */
   fan_out?: FanOut;
   /**
@@ -526,7 +527,7 @@ export interface ReviseRequest {
   message_id?: string;
   /**
    * sender names the user, or `USER#DEVICE`, who makes the revision, in at most 255 bytes. The message keeps its own
-   * sender. Without it, the revision entry has no sender, except that a redaction by the verb moderate can get the
+   * sender. Without it, the revision entry has no sender, except that a redaction by the verb `moderate` can get the
    * caller's name.
    */
   sender?: string;
@@ -660,9 +661,9 @@ export interface ReadRequest {
   ack?: ReadAck;
   /**
    * without_content leaves out the payloads and attributes of messages, and sets all digests and content hashes to
-   * zeros. The verb inspect then suffices, unless the request names a reader. It cannot be combined with messages_only,
-   * `tags`, without_reactions, without_replies, without_expired, with_summaries or with_previous_digests. Without it,
-   * messages come with their content.
+   * zeros. The verb `inspect` then suffices, unless the request names a reader. It cannot be combined with
+   * messages_only, `tags`, without_reactions, without_replies, without_expired, with_summaries or
+   * with_previous_digests. Without it, messages come with their content.
    */
   without_content?: boolean;
   /**
@@ -781,8 +782,8 @@ export interface SignalRequest {
    */
   timelines?: string[];
   /**
-   * sender names who sends the signal, in at most 255 bytes. A caller needs the verb append-as to leave it empty, or to
-   * name anyone but itself or one of its devices.
+   * sender names who sends the signal, in at most 255 bytes. A caller needs the verb `append-as` to leave it empty, or
+   * to name anyone but itself or one of its devices.
    */
   sender?: string;
   /**
@@ -801,7 +802,7 @@ export interface SignalRequest {
 export interface Watch {
   /**
    * presence lists up to 1,024 users. The session receives the presence of each at once, and after each change. That
-   * needs the verb read on presence/USER. If the list is empty, the session watches nobody's presence.
+   * needs the verb `read` on presence/USER. If the list is empty, the session watches nobody's presence.
    */
   presence?: string[];
   /**
@@ -938,7 +939,7 @@ export interface ListParticipantsRequest {
   consistency?: Consistency;
   /**
    * kept_deletions lists what former participants have cleared or hidden of the conversation, in place of its
-   * participants. It requires `timeline` and the verb ack-any. Without it, the call lists participants.
+   * participants. It requires `timeline` and the verb `ack-any`. Without it, the call lists participants.
    */
   kept_deletions?: boolean;
 }
@@ -965,7 +966,7 @@ export interface UpdateDialogsRequest {
 export interface ListDialogsRequest {
   /**
    * user is the name of the user whose dialogs to list. It is required. For a user other than itself, the caller needs
-   * the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+   * the verb `ack-any`. The caller sees the same timelines as in ListCursors for that user.
    */
   user?: string;
   /**
@@ -1000,7 +1001,7 @@ export interface ListDialogsRequest {
 export interface SyncDialogsRequest {
   /**
    * user is the name of the user whose dialogs to sync. It is required. For a user other than itself, the caller needs
-   * the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+   * the verb `ack-any`. The caller sees the same timelines as in ListCursors for that user.
    */
   user?: string;
   /**
@@ -1070,7 +1071,7 @@ export interface Open {
 export interface ListThreadsRequest {
   /**
    * user is the name of the user whose threads to list. It is required. For a user other than itself, the caller needs
-   * the verb ack-any. The caller sees the same timelines as in ListCursors for that user.
+   * the verb `ack-any`. The caller sees the same timelines as in ListCursors for that user.
    */
   user?: string;
   /**
@@ -1109,7 +1110,7 @@ export interface ListThreadsRequest {
 export interface UpdateBlocksRequest {
   /**
    * user is the name of the user whose list of blocked users changes. It is required. For a user other than itself, the
-   * caller needs the verb append-as on the timeline settings/USER.
+   * caller needs the verb `append-as` on the timeline settings/USER.
    */
   user?: string;
   /**
@@ -1526,7 +1527,7 @@ export interface SignalResponse {
 export interface SetParticipantsResponse {
   /**
    * conversation holds the version, size and settings after the call. It is absent if the caller has only removed
-   * itself and lacks the verb recipients.
+   * itself and lacks the verb `recipients`.
    */
   conversation?: Conversation;
   /** message is the result of appending the request's `message`. It is absent if the request has none. */
@@ -1734,8 +1735,9 @@ export interface SearchResponse {
   /** rebuilding is true while the server builds its index from scratch. Hits may then be missing. */
   rebuilding?: boolean;
   /**
-   * indexed_prefix is the prefix of the ids of the timelines that the server indexes. It is empty if the server indexes
-   * all timelines, or if a gateway has merged the responses of several servers.
+   * indexed_prefix is the prefix of the ids of the timelines that the server indexes, or empty if it indexes all. In a
+   * response merged from several servers, it is what their prefixes have in common: no timeline without it was
+   * searched, but some with it may be on no server.
    */
   indexed_prefix?: string;
   /**
@@ -2250,7 +2252,7 @@ export interface DialogUpdate {
   leave_threads?: string[];
   /**
    * removed_before_seq_id imports a KeptDeletion for a former participant, who needs no dialog. It needs the verb
-   * ack-any. The update must have floor_seq_id or hide_before_seq_id, and no other change. With 0, the update is an
+   * `ack-any`. The update must have floor_seq_id or hide_before_seq_id, and no other change. With 0, the update is an
    * ordinary one.
    */
   removed_before_seq_id?: string;
@@ -2311,9 +2313,10 @@ export interface Cursor {
    */
   floor_seq_id?: string;
   /**
-   * unread counts the messages after the read mark and not before the floor. It leaves out redacted and silent
-   * messages, and those of the reader's own user, which is the part of the name before the first "#"; see
-   * docs/concepts/unread-counts.md. It is present only in Sync, and in ListCursors by reader.
+   * unread counts the messages after the read mark, except those that the floor hides. It leaves out redacted and
+   * silent messages, replies in collapsed threads that the user does not follow, and the messages of the reader's own
+   * user, which is the part of the name before the first "#"; see docs/concepts/unread-counts.md. It is present only in
+   * Sync, and in ListCursors by reader.
    */
   unread?: string;
   /**
@@ -2674,8 +2677,8 @@ export interface Dialog {
   /** floor_seq_id is the user's floor: entries before this SeqId are hidden from the user. It is 0 if there is no floor. */
   floor_seq_id?: string;
   /**
-   * unread counts the messages after the user's read mark and floor. It leaves out the user's own messages, redacted
-   * and silent ones, and replies in collapsed threads that the user does not follow; see
+   * unread counts the messages after the user's read mark, except those that the floor hides. It leaves out the user's
+   * own messages, redacted and silent ones, and replies in collapsed threads that the user does not follow; see
    * docs/concepts/unread-counts.md.
    */
   unread?: string;
@@ -2785,7 +2788,7 @@ export interface UnreadTotals {
   unread_dialogs?: string;
   /** badge_dialogs counts the dialogs that are not muted, and that have unread messages or are marked as unread. */
   badge_dialogs?: string;
-  /** mentions counts the unread messages that mention the user, in all dialogs. */
+  /** mentions counts the unread messages with the tag @USER or @all, in all dialogs, including the muted ones. */
   mentions?: string;
   /** muted_mentions counts the unread messages that mention the user in muted dialogs, which `badge` leaves out. */
   muted_mentions?: string;

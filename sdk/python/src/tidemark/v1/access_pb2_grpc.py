@@ -74,15 +74,15 @@ class AccessServiceServicer:
 
     def ChangeAccess(self, request, context):
         """ChangeAccess makes one change to the grants, roles, API keys or revocations. It returns when the change is in force
-        on all members that the leader reaches, or after waiting about a second for them. It needs the verb admin. For
-        revoke_principal of an end user, the verb sign-out on that user is enough.
+        on all members that the leader reaches, or after waiting about a second for them. It needs the verb `admin`. For
+        revoke_principal of an end user, the verb `sign-out` on that user is enough.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListAccess(self, request, context):
-        """ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb admin.
+        """ListAccess returns one page of grants, role assignments, API keys or revocations. It needs the verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -91,7 +91,7 @@ class ArchiveServiceServicer:
     def VerifyArchive(self, request, context):
         """VerifyArchive checks one page of runs. It reads their objects from the object store, bypassing the cache, and
         recomputes their digest chains. It fails with ARCHIVE_UNAVAILABLE if it cannot tell whether an object is intact. It
-        needs the verb audit.
+        needs the verb `audit`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -100,7 +100,7 @@ class ArchiveServiceServicer:
     def ThawArchive(self, request, context):
         """ThawArchive copies one page of runs back into the nodes' stores. Their objects become garbage, which the leader
         deletes after the grace period. The call fails with INVALID_ARGUMENT if a run of the page belongs to a timeline
-        whose policy has archive_after, so remove that field from the policy first. It needs the verb admin.
+        whose policy has archive_after, so remove that field from the policy first. It needs the verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -109,7 +109,7 @@ class ArchiveServiceServicer:
     def CollectArchive(self, request, context):
         """CollectArchive runs a garbage collection. It lists the cluster's objects, marks those that belong to no run as
         garbage, and deletes the garbage that is older than the grace period. The call returns when the collection is done,
-        or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb admin.
+        or after a second. Repeat it with the same collection_id until the response has `done`. It needs the verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -117,7 +117,7 @@ class ArchiveServiceServicer:
 
     def ClaimArchive(self, request, context):
         """ClaimArchive allows a restored, recovered or copied cluster to write to its archive, under an owner id of its own.
-        Until then such a cluster only reads the archive. The call is idempotent, and needs the verb admin.
+        Until then such a cluster only reads the archive. The call is idempotent, and needs the verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -126,7 +126,7 @@ class ArchiveServiceServicer:
     def AdoptArchive(self, request, context):
         """AdoptArchive declares that another cluster that wrote to the archive no longer exists. This cluster then deletes
         those of the other's objects that it does not need. The call includes ClaimArchive, is idempotent, and needs the
-        verb admin.
+        verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -134,7 +134,7 @@ class ArchiveServiceServicer:
 
     def GiveUpRun(self, request, context):
         """GiveUpRun abandons a run whose object is lost or damaged. The run's entries read as lost from then on, and the
-        object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb admin.
+        object becomes garbage. The call refuses an intact object, is idempotent, and needs the verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

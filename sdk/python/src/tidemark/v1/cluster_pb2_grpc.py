@@ -124,7 +124,7 @@ class ClusterServiceServicer:
     def AddMember(self, request, context):
         """AddMember adds a node as a non-voter, which then catches up with the log. Adding a member again with the same
         address succeeds. The call fails with MEMBER_EXISTS if another member has the id or the address. It needs the verb
-        member, but a node may add itself.
+        `member`, but a node may add itself.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -132,7 +132,7 @@ class ClusterServiceServicer:
 
     def RemoveMember(self, request, context):
         """RemoveMember removes a member permanently: its data directory can never join again. The call fails with
-        MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb member.
+        MEMBERSHIP_UNSAFE if too few of the remaining voters keep up to form a quorum. It needs the verb `member`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -140,14 +140,14 @@ class ClusterServiceServicer:
 
     def PromoteMember(self, request, context):
         """PromoteMember makes a non-voter a voter. It fails with MEMBER_NOT_READY until the member has caught up, and
-        succeeds if the member already is a voter. It needs the verb member, but a node may promote itself.
+        succeeds if the member already is a voter. It needs the verb `member`, but a node may promote itself.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def TransferLeadership(self, request, context):
-        """TransferLeadership makes another voter the leader. It needs the verb member.
+        """TransferLeadership makes another voter the leader. It needs the verb `member`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -157,7 +157,7 @@ class ClusterServiceServicer:
         """Drain prepares the answering node for a stop, or undoes that. A drained node gives up leadership, reports that it
         is not ready, and sends its clients to other nodes. It still votes and replicates the log. A restart ends the
         drain. The call fails with MEMBER_NOT_READY if the other voters could not form a quorum without the node. It needs
-        the verb member.
+        the verb `member`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -166,14 +166,14 @@ class ClusterServiceServicer:
     def ResetClock(self, request, context):
         """ResetClock sets the cluster clock to the median of the voters' wall clocks at once. Otherwise the cluster clock
         follows that median only slowly. Check the wall clocks first, because the cluster may then delete whatever is too
-        old by the new time. The call needs the verb admin.
+        old by the new time. The call needs the verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def TakeSnapshot(self, request, context):
-        """TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb member.
+        """TakeSnapshot makes the answering node's state durable, and compacts its log. It needs the verb `member`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -183,14 +183,14 @@ class ClusterServiceServicer:
         """Backup streams a consistent copy of the answering node's state at one log index, or the log entries since an
         earlier backup. Unless allow_stale is set, the backup has every write that was acknowledged before the call. The
         call fails with NO_LEADER or NOT_CAUGHT_UP if the node cannot confirm that. A node runs one backup at a time. The
-        call needs the verb backup.
+        call needs the verb `backup`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Audit(self, request, context):
-        """Audit performs one step in comparing the states of the nodes while they run. It needs the verb audit. The SDK's
+        """Audit performs one step in comparing the states of the nodes while they run. It needs the verb `audit`. The SDK's
         Audit and "tidemark audit --state" perform all steps.
 
         The caller chooses a log index that no node has reached, and has each node pin its state at that index (`arm`). It
@@ -203,7 +203,7 @@ class ClusterServiceServicer:
 
     def Erase(self, request, context):
         """Erase performs one step in purging redacted, edited, trimmed and deleted text from the nodes' files ahead of the
-        usual deadline. It needs the verb admin. The SDK's Erase and "tidemark erase" perform all steps.
+        usual deadline. It needs the verb `admin`. The SDK's Erase and "tidemark erase" perform all steps.
 
         The caller gets a log index (`begin`), waits until the members have applied it, and adds a further log entry
         (`advance`). It then calls each member until that member is done (`before`). The steps `begin` and `advance` are
@@ -215,7 +215,7 @@ class ClusterServiceServicer:
 
     def ListUserErasures(self, request, context):
         """ListUserErasures returns one page of the erasures of users that are still running, the oldest first. It is
-        linearizable. It needs the verb audit, because it names the users.
+        linearizable. It needs the verb `audit`, because it names the users.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -223,7 +223,7 @@ class ClusterServiceServicer:
 
     def ReportBackup(self, request, context):
         """ReportBackup tells the answering node that a backup has begun, is stored or has failed, or that a schedule has
-        ended. The other nodes learn of the report within seconds. The call needs the verb backup, and works without a
+        ended. The other nodes learn of the report within seconds. The call needs the verb `backup`, and works without a
         leader.
 
         The optional metadata tidemark-backup-keep-for says how long the schedule keeps its backups, such as 336h. The
@@ -235,8 +235,8 @@ class ClusterServiceServicer:
 
     def ReportDeadlines(self, request, context):
         """ReportDeadlines tells the answering node when the credentials of a gateway, search server or hook server expire, so
-        that Status can warn in time. A report is valid for three minutes. The call needs the verb audit, or the verb
-        changes in any scope.
+        that Status can warn in time. A report is valid for three minutes. The call needs the verb `audit`, or the verb
+        `changes` in any scope.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -64,7 +64,7 @@ class SearchServiceServicer:
     def EraseIndex(self, request, context):
         """EraseIndex purges removed text from the index of the answering search server. It returns when no file of that
         server has text that was redacted, edited, trimmed or deleted before the call. That can take as long as a rewrite
-        of the whole index. The call needs the verb admin, and gateways do not forward it.
+        of the whole index. The call needs the verb `admin`, and gateways do not forward it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -89,7 +89,7 @@ class SessionServiceServicer:
 
     def ListSessions(self, request, context):
         """ListSessions asks all gateways for their sessions, and returns one page of them. It is meant for operators, and
-        needs the verb audit.
+        needs the verb `audit`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -97,7 +97,7 @@ class SessionServiceServicer:
 
     def CloseSession(self, request, context):
         """CloseSession has a gateway close the session of one device. The device may then reconnect. The call needs the verb
-        admin.
+        `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -106,7 +106,7 @@ class SessionServiceServicer:
     def Attach(self, request_iterator, context):
         """Attach opens the stream between a gateway and the leader, and only gateways need it. The stream ends when the
         leader changes. The gateway then opens a new one, and reports all its sessions and watches again. The call needs
-        the verbs append and append-as on all of presence/.
+        the verbs `append` and `append-as` on all of presence/.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -473,7 +473,7 @@ class TimelineServiceServicer:
         raise NotImplementedError('Method not implemented!')
 
     def ListBlocks(self, request, context):
-        """ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb backup, may call
+        """ListBlocks returns all users that a user has blocked. Only that user, or a caller with the verb `backup`, may call
         it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -482,7 +482,7 @@ class TimelineServiceServicer:
 
     def FindUser(self, request, context):
         """FindUser searches all timelines for a user's messages, cursors and places in recipient sets. Each call does one
-        step of the search. It is linearizable, and needs the verb admin.
+        step of the search. It is linearizable, and needs the verb `admin`.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -491,7 +491,7 @@ class TimelineServiceServicer:
     def EraseUser(self, request, context):
         """EraseUser revokes a user's current credentials, starts a background job that erases the user, and returns without
         waiting for the job. A retry is safe, but adds a pass to a running job, so poll with GetUserErasure instead. The
-        call needs the verb erase-user on the user. See docs/concepts/deletion.md for what is erased.
+        call needs the verb `erase-user` on the user. See docs/concepts/deletion.md for what is erased.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -499,7 +499,7 @@ class TimelineServiceServicer:
 
     def GetUserErasure(self, request, context):
         """GetUserErasure returns the last job that EraseUser started for a user. It is linearizable, and needs the verb
-        erase-user on the user.
+        `erase-user` on the user.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
