@@ -24,11 +24,9 @@ type Plan struct {
 
 const maxRepeats = 100
 
-// Validate returns an error that names the first field that is out of range.
+// Validate returns an error that names the first field that is out of range. It does not check the Target, so
+// a caller can refuse a plan before it starts a cluster.
 func (p *Plan) Validate() error {
-	if err := p.Target.Validate(); err != nil {
-		return err
-	}
 	if err := p.Load.Validate(); err != nil {
 		return err
 	}

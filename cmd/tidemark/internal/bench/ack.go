@@ -65,9 +65,6 @@ func (c *AckConfig) Validate() error {
 
 // Ack fills the timelines and measures acknowledgements.
 func Ack(ctx context.Context, c AckConfig) (*AckReport, error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
-	}
 	if _, err := c.FillAll(ctx, c.Timelines, c.Messages, c.Payload); err != nil {
 		return nil, err
 	}

@@ -98,9 +98,6 @@ func validPayload(size int) error {
 
 // Append measures each mode, and repeats all of them as often as the plan says.
 func Append(ctx context.Context, c AppendConfig) (*AppendReport, error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
-	}
 	report := &AppendReport{Conditions: c.Conditions(), Timelines: c.Timelines, Payload: c.Payload, Batch: c.Batch}
 	for repeat := range c.Repeats {
 		for _, mode := range c.Modes {

@@ -11,8 +11,8 @@ import (
 	"tidemark/testbed/measure"
 )
 
-// chatSample has the messages of a real chat.
-type chatSample struct {
+// ChatSample has the messages of a real chat.
+type ChatSample struct {
 	drafts []client.Draft
 	// lines have the words of each message that has two or more.
 	lines [][]string
@@ -21,12 +21,13 @@ type chatSample struct {
 // sampleWord is short enough for a query in any script.
 var sampleWord = regexp.MustCompile(`[\pL\p{Nd}]{1,32}`)
 
-func readChatSample(file string) (*chatSample, error) {
+// ReadChatSample reads an export. It fails if no message has two words.
+func ReadChatSample(file string) (*ChatSample, error) {
 	chat, err := measure.ReadChat(file)
 	if err != nil {
 		return nil, err
 	}
-	c := new(chatSample)
+	c := new(ChatSample)
 	for _, d := range chat {
 		c.drafts = append(c.drafts,
 			client.Draft{Sender: d.Sender, Type: d.Type, Payload: d.Payload, Attributes: d.Attributes.Map()})
@@ -41,14 +42,14 @@ func readChatSample(file string) (*chatSample, error) {
 }
 
 // draft returns message i of the chat, which repeats without end.
-func (c *chatSample) draft(i int, timeline tidemark.TimelineID) client.Draft {
+func (c *ChatSample) draft(i int, timeline tidemark.TimelineID) client.Draft {
 	d := c.drafts[i%len(c.drafts)]
 	d.Timeline = timeline
 	return d
 }
 
 // words returns one word, or two in a row, from a random place. Frequent words are therefore chosen often.
-func (c *chatSample) words(n int) string {
+func (c *ChatSample) words(n int) string {
 	line := c.lines[rand.IntN(len(c.lines))]
 	return strings.Join(line[rand.IntN(len(line)-n+1):][:n], " ")
 }

@@ -96,10 +96,13 @@ type site struct {
 	devices int
 }
 
+// ErrSecureCluster is the error of Devices for a cluster with certificates.
+var ErrSecureCluster = tidemark.Invalid("cluster", "must have no certificates: the devices have no tokens")
+
 // Devices starts gateways, connects devices to them, and measures.
 func Devices(ctx context.Context, cfg DevicesConfig) (_ *DevicesReport, err error) {
-	if err := cfg.validate(); err != nil {
-		return nil, err
+	if cfg.Credentials.TLS != nil {
+		return nil, ErrSecureCluster
 	}
 	b := &devicesBench{
 		DevicesConfig: cfg, report: &DevicesReport{Gateways: cfg.Gateways, Devices: cfg.Devices, TLS: cfg.TLS},

@@ -60,9 +60,6 @@ func (c *FanOutConfig) Validate() error {
 
 // FanOut measures fan-outs and, for comparison, single appends with each size of recipient set.
 func FanOut(ctx context.Context, c FanOutConfig) (*FanOutReport, error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
-	}
 	writer, err := c.Credentials.Client(c.Endpoints)
 	if err != nil {
 		return nil, err

@@ -85,9 +85,6 @@ func (c *MixedConfig) Validate() error {
 
 // Mixed creates the conversations of a day, and measures it.
 func Mixed(ctx context.Context, c MixedConfig) (*MixedReport, error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
-	}
 	sdk, err := c.Credentials.Client(c.Endpoints)
 	if err != nil {
 		return nil, err

@@ -28,13 +28,12 @@ func validRate(rate float64) error {
 	return nil
 }
 
-func (c *DevicesConfig) validate() error {
+// Validate returns an error that names the first field that is out of range.
+func (c *DevicesConfig) Validate() error {
 	err := cmp.Or(validCount("gateways", c.Gateways), validCount("devices", c.Devices), validRate(c.Rate))
 	switch {
 	case err != nil:
 		return err
-	case c.Credentials.TLS != nil:
-		return tidemark.Invalid("cluster", "must have no certificates: the devices have no tokens")
 	case c.Devices < memorySteps*c.Gateways:
 		return tidemark.Invalid("devices", "must be at least %d for each gateway; it is %d", memorySteps, c.Devices)
 	case c.Duration <= 0 || c.Duration > maxDuration:

@@ -98,9 +98,6 @@ func validHistory(timelines, messages int) error {
 
 // Read fills the timelines and measures every combination.
 func Read(ctx context.Context, c ReadConfig) (*ReadReport, error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
-	}
 	b := &readBench{ReadConfig: c}
 	if err := b.prepare(ctx); err != nil {
 		return nil, err

@@ -27,9 +27,16 @@ import (
 // SearchConfig says what Search measures. Its Rate is that of the appends, and its Callers make the queries.
 type SearchConfig struct {
 	measure.Plan
-	// Chat is an export, whose messages are repeated until there are Messages of them in Timelines timelines.
-	Chat                string
+	// Chat has the messages, which are repeated until there are Messages of them in Timelines timelines.
+	Chat                *ChatSample
 	Messages, Timelines int
+}
+
+// Validate returns an error that names the first field that is out of range.
+func (c *SearchConfig) Validate() error {
+	return cmp.Or(
+		validCount("messages", c.Messages), validCount("timelines", c.Timelines), validRate(c.Rate), c.Load.Validate(),
+	)
 }
 
 // SearchReport is what Search found.
@@ -67,7 +74,6 @@ const searchPoll = 25 * time.Millisecond
 
 type searchBench struct {
 	SearchConfig
-	chat    *chatSample
 	cluster *client.Client
 	server  *search.Server
 }
@@ -75,17 +81,7 @@ type searchBench struct {
 // Search fills the cluster, and measures a search server in this process. Its queries pass the HTTP door, but no
 // network.
 func Search(ctx context.Context, cfg SearchConfig) (_ *SearchReport, err error) {
-	err = cmp.Or(validCount("messages", cfg.Messages), validCount("timelines", cfg.Timelines), validRate(cfg.Rate))
-	if err != nil {
-		return nil, err
-	}
-	if err := cfg.Load.Validate(); err != nil {
-		return nil, err
-	}
 	b := &searchBench{SearchConfig: cfg}
-	if b.chat, err = readChatSample(cfg.Chat); err != nil {
-		return nil, err
-	}
 	if b.cluster, err = cfg.Target.Credentials.Client(cfg.Target.Endpoints); err != nil {
 		return nil, err
 	}
@@ -115,7 +111,7 @@ func (b *searchBench) timeline(i int) tidemark.TimelineID {
 	return tidemark.TimelineID(fmt.Sprintf("%s/%d", b.Target.Prefix, i%b.Timelines))
 }
 
-func (b *searchBench) draft(i int) client.Draft { return b.chat.draft(i, b.timeline(i)) }
+func (b *searchBench) draft(i int) client.Draft { return b.Chat.draft(i, b.timeline(i)) }
 
 func (b *searchBench) fill(ctx context.Context) error {
 	const batch = 500
@@ -166,13 +162,13 @@ type queryKind struct {
 
 func (b *searchBench) queries() []queryKind {
 	return []queryKind{
-		{"a word", func() *pb.SearchRequest { return &pb.SearchRequest{Query: b.chat.words(1)} }},
+		{"a word", func() *pb.SearchRequest { return &pb.SearchRequest{Query: b.Chat.words(1)} }},
 		{"two words, by score", func() *pb.SearchRequest {
-			return &pb.SearchRequest{Query: b.chat.words(2), Order: pb.SearchOrder_SEARCH_ORDER_SCORE}
+			return &pb.SearchRequest{Query: b.Chat.words(2), Order: pb.SearchOrder_SEARCH_ORDER_SCORE}
 		}},
-		{"a phrase", func() *pb.SearchRequest { return &pb.SearchRequest{Query: `"` + b.chat.words(2) + `"`} }},
+		{"a phrase", func() *pb.SearchRequest { return &pb.SearchRequest{Query: `"` + b.Chat.words(2) + `"`} }},
 		{"a word in a timeline", func() *pb.SearchRequest {
-			return &pb.SearchRequest{Query: b.chat.words(1), Timeline: string(b.timeline(rand.Int()))}
+			return &pb.SearchRequest{Query: b.Chat.words(1), Timeline: string(b.timeline(rand.Int()))}
 		}},
 	}
 }

@@ -82,9 +82,6 @@ func (c *SyncConfig) Validate() error {
 
 // Sync fills the timelines and measures each level.
 func Sync(ctx context.Context, c SyncConfig) (*SyncReport, error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
-	}
 	nodes, err := c.FillAll(ctx, c.Timelines, c.Messages, c.Payload)
 	if err != nil {
 		return nil, err

@@ -82,9 +82,6 @@ type TailOnNode struct {
 
 // Validate returns an error that names the first field that is out of range.
 func (c *TailConfig) Validate() error {
-	if err := c.Target.Validate(); err != nil {
-		return err
-	}
 	switch {
 	case c.Subscriptions < 1 || c.Subscriptions > tidemark.MaxTailSubscriptions:
 		return tidemark.Invalid("subscriptions", "must be 1 to %d; it is %d", tidemark.MaxTailSubscriptions,
@@ -107,9 +104,6 @@ func (c *TailConfig) Validate() error {
 
 // Tail measures tails on the leader and on one follower, if there is one.
 func Tail(ctx context.Context, c TailConfig) (*TailReport, error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
-	}
 	b := &tailBench{TailConfig: c, report: &TailReport{
 		Subscriptions: c.Subscriptions, Rate: c.Rate, Payload: c.Payload, Backlog: c.Backlog,
 		Machine: measure.Machine(),

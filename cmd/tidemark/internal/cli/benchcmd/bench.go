@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"tidemark"
 	"tidemark/cmd/tidemark/internal/bench"
 	"tidemark/cmd/tidemark/internal/cli/kit"
 	"tidemark/cmd/tidemark/internal/exit"
@@ -39,8 +40,6 @@ count from the time at which a call was due.
 The second table shows what all nodes together used: CPU time, bytes written to their
 disks, fsyncs of their logs, and the memory of the largest. -o json has more percentiles, and
 the number of calls in each second.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
 		benchAppendCommand(a), benchReadCommand(a), benchSyncCommand(a), benchTailCommand(a),
@@ -67,6 +66,21 @@ func (b *benchFlags) register(flags *pflag.FlagSet) {
 	flags.StringVar(&b.prefix, "prefix", "", "`prefix` of the timelines; a new one by default")
 }
 
+// check returns an error for a bad flag, or for flags that exclude each other.
+func (b *benchFlags) check(cmd *cobra.Command) error {
+	switch {
+	case b.local < 0 || b.local > maxLocalNodes:
+		return exit.Usagef("--local must be 0 to %d; it is %d", maxLocalNodes, b.local)
+	case !slices.Contains([]string{bench.SecureNone, bench.SecureTLS, bench.SecureKeys}, b.secure):
+		return exit.Usagef("--secure must be none, tls or keys; it is %q", b.secure)
+	case b.local > 0 && (len(b.http) > 0 || cmd.Flags().Changed("endpoints")):
+		return exit.Usagef("--local goes without --endpoints and --http")
+	case b.local == 0 && b.secure != bench.SecureNone:
+		return exit.Usagef("--secure goes with --local")
+	}
+	return tidemark.TimelineID(b.prefix + "/0").Validate("prefix")
+}
+
 // planFlags adds the flags of how calls are made, with the plan's defaults.
 func planFlags(flags *pflag.FlagSet, plan *measure.Plan) {
 	flags.IntVar(&plan.Callers, "callers", plan.Callers, "calls in flight, at most")
@@ -85,19 +99,30 @@ func benchProgress(a *kit.App) func(string) {
 	return func(text string) { fmt.Fprintln(a.Err, text) }
 }
 
+// benchConfig points to the settings of a benchmark.
+type benchConfig[C any] interface {
+	*C
+	Validate() error
+}
+
 // measures has a command run a benchmark, and adds the flags that choose the cluster. plan is that of cfg. The command
-// prints the report: its tables, all of it as JSON, or a line for each of runs.
-func measures[C any, R bench.Report, T any](
-	a *kit.App, cmd *cobra.Command, cfg *C, plan *measure.Plan,
+// checks all flags before it starts a node. It prints the report: its tables, all of it as JSON, or a line for each of
+// runs.
+func measures[C any, P benchConfig[C], R bench.Report, T any](
+	a *kit.App, cmd *cobra.Command, cfg P, plan *measure.Plan,
 	benchmark func(context.Context, C) (R, error), runs func(R) []T,
 ) {
 	var flags benchFlags
 	flags.register(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		plan.Timeout, plan.Progress = a.Global.Timeout, benchProgress(a)
+		if err := cmp.Or(flags.check(cmd), cfg.Validate()); err != nil {
+			return err
+		}
 		origin := measure.Origin{Version: a.Version, Command: commandLine(cmd), Started: time.Now()}
-		return withTarget(a, cmd, &flags, func(ctx context.Context, target measure.Target) error {
-			plan.Target, plan.Timeout, plan.Progress = target, a.Global.Timeout, benchProgress(a)
-			report, err := benchmark(ctx, *cfg)
+		return withTarget(cmd.Context(), a, &flags, func(target measure.Target) error {
+			plan.Target = target
+			report, err := benchmark(cmd.Context(), *cfg)
 			if err != nil {
 				return err
 			}
@@ -134,27 +159,17 @@ func commandLine(cmd *cobra.Command) string {
 }
 
 // withTarget calls run with the cluster at --endpoints, or with a local one that it starts and stops.
-func withTarget(a *kit.App, cmd *cobra.Command, of *benchFlags, run func(context.Context, measure.Target) error) error {
-	ctx := cmd.Context()
+func withTarget(ctx context.Context, a *kit.App, of *benchFlags, run func(measure.Target) error) error {
 	prefix := cmp.Or(of.prefix, "bench/"+uuid.NewString())
-	switch {
-	case of.local < 0 || of.local > maxLocalNodes:
-		return exit.Usagef("--local must be 0 to %d; it is %d", maxLocalNodes, of.local)
-	case !slices.Contains([]string{bench.SecureNone, bench.SecureTLS, bench.SecureKeys}, of.secure):
-		return exit.Usagef("--secure must be none, tls or keys; it is %q", of.secure)
-	case of.local > 0 && (len(of.http) > 0 || cmd.Flags().Changed("endpoints")):
-		return exit.Usagef("--local goes without --endpoints and --http")
-	case of.local > 0:
+	if of.local > 0 {
 		binary, err := os.Executable()
 		if err != nil {
 			return err
 		}
 		return bench.Local(ctx, binary, of.local, of.secure, func(target measure.Target) error {
 			target.Prefix = prefix
-			return run(ctx, target)
+			return run(target)
 		})
-	case of.secure != bench.SecureNone:
-		return exit.Usagef("--secure goes with --local")
 	}
 	target := measure.Target{Endpoints: a.Global.Endpoints, Prefix: prefix}
 	var err error
@@ -164,5 +179,5 @@ func withTarget(a *kit.App, cmd *cobra.Command, of *benchFlags, run func(context
 	if target.Credentials, err = a.Global.Credentials.Read(); err != nil {
 		return err
 	}
-	return run(ctx, target)
+	return run(target)
 }

@@ -28,7 +28,10 @@ The cluster must have no certificates. Each device takes one open file in its ga
 process that plays the devices of that gateway.`,
 		Example: "  tidemark bench devices --local 3 --devices 18000",
 		Args:    cobra.NoArgs,
-		PreRunE: func(*cobra.Command, []string) (err error) {
+		PreRunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if secure := cmd.Flag("secure").Value.String(); secure == bench.SecureTLS || secure == bench.SecureKeys {
+				return bench.ErrSecureCluster
+			}
 			cfg.Binary, err = os.Executable()
 			return err
 		},

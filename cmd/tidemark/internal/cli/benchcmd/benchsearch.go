@@ -21,7 +21,10 @@ Then append at --rate, and measure the time from an append until a query finds i
 The words of the queries come from random places of the export, so many are frequent ones.`,
 		Example: "  tidemark bench search --local 3 testdata/irc-sample.jsonl.gz",
 		Args:    cobra.ExactArgs(1),
-		PreRun:  func(_ *cobra.Command, args []string) { cfg.Chat = args[0] },
+		PreRunE: func(_ *cobra.Command, args []string) (err error) {
+			cfg.Chat, err = bench.ReadChatSample(args[0])
+			return err
+		},
 	}
 	measures(a, cmd, &cfg, &cfg.Plan, bench.Search, func(r *bench.SearchReport) []bench.SearchRun { return r.Runs })
 	set := cmd.Flags()
