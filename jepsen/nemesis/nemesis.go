@@ -133,16 +133,15 @@ func Choose(names []string, supports func(host.Feature) bool) ([]Nemesis, error)
 	return chosen, nil
 }
 
-// onlyByName reports whether a nemesis is no part of "all": the steps of scripts, and of
-// nodes that are watched while they install a snapshot, must not be disturbed,
-// rolling-upgrade would let an old version be judged, backlog needs the smallest memtables, and the data of a node
-// with a disk of its own cannot be moved aside.
-func onlyByName(n Nemesis) bool {
-	return slices.Contains([]string{
-		"part-kill", "pause-kill", "usurp", "rolling-upgrade", "install-cut", "install-paused", "install-backup",
-		"wiped-minority", "wiped-majority", "rolled-back", Backlog,
-	}, n.Name)
+// OnlyByName are the nemeses that are no part of "all". The steps of scripts, and of nodes that are watched while they
+// install a snapshot, must not be disturbed. rolling-upgrade would let an old version be judged, backlog needs the
+// smallest memtables, and the data of a node with a disk of its own cannot be moved aside.
+var OnlyByName = []string{
+	"part-kill", "pause-kill", "usurp", "rolling-upgrade", "install-cut", "install-paused", "install-backup",
+	"wiped-minority", "wiped-majority", "rolled-back", Backlog,
 }
+
+func onlyByName(n Nemesis) bool { return slices.Contains(OnlyByName, n.Name) }
 
 // Want reports whether one of the nemeses with the names needs the feature.
 func Want(names []string, feature host.Feature) bool {

@@ -80,19 +80,21 @@ func listCommand() *cobra.Command {
 		Use:   "list",
 		Short: "List nemeses, mixes and workloads",
 		Args:  cobra.NoArgs,
-		Run: func(*cobra.Command, []string) {
-			fmt.Println("nemeses")
+		Run: func(cmd *cobra.Command, _ []string) {
+			out := cmd.OutOrStdout()
+			fmt.Fprintln(out, "nemeses")
 			for _, n := range nemesis.All() {
-				fmt.Printf("  %-16s %s\n", n.Name, n.What)
+				fmt.Fprintf(out, "  %-16s %s\n", n.Name, n.What)
 			}
-			fmt.Println("mixes\n  all              all nemeses that this host can do, but for part-kill, pause-kill, " +
-				"usurp and rolling-upgrade")
+			fmt.Fprintln(out, "mixes")
+			fmt.Fprintf(out, "  %-16s all nemeses that this host can do, except %s\n", "all",
+				strings.Join(nemesis.OnlyByName, " "))
 			for _, name := range nemesis.MixNames() {
-				fmt.Printf("  %-16s %s\n", name, strings.Join(nemesis.Mixes[name], " "))
+				fmt.Fprintf(out, "  %-16s %s\n", name, strings.Join(nemesis.Mixes[name], " "))
 			}
-			fmt.Println("workloads")
+			fmt.Fprintln(out, "workloads")
 			for _, w := range workload.All() {
-				fmt.Printf("  %s\n", w.Name)
+				fmt.Fprintf(out, "  %s\n", w.Name)
 			}
 		},
 	}
