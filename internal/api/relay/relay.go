@@ -1,4 +1,4 @@
-// Package relay turns what the SDK returns into what a device gets. Gateways and device/internal/direct share it.
+// Package relay turns what the SDK returns into what a device gets.
 package relay
 
 import (
