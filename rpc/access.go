@@ -23,7 +23,7 @@ func (s *Server) ChangeAccess(
 	if rotation := req.GetRotateKey(); rotation != nil && rotation.GetLifetime() == nil {
 		change = (*service.Service).RotateKeepingLifetime
 	}
-	return write(ctx, s, req, parseAccessChange, change, toChangeAccessResponse, (*leaderConnection).ChangeAccess)
+	return write(ctx, s, req, parseAccessChange, change, toChangeAccessResponse)
 }
 
 func parseAccessChange(req *tidemarkv1.ChangeAccessRequest) (c *tidemark.AccessChange, err error) {
@@ -213,6 +213,6 @@ func (s *Server) recordAt(ctx context.Context, leader cluster.Leader, act *fsm.A
 		Outcome: act.Outcome,
 	}
 	own := authn.Credential{Method: authn.Member, Name: s.options.NodeID}
-	_, err := forwardTo(onBehalfOf(ctx, &own), s, leader, "Record", req, (*leaderConnection).Record)
+	_, err := forwardTo[tidemarkv1.RecordResponse](onBehalfOf(ctx, &own), s, leader, "Record", req)
 	return err
 }

@@ -11,7 +11,7 @@ import (
 
 // Append implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Append(ctx context.Context, req *tidemarkv1.AppendRequest) (*tidemarkv1.AppendResponse, error) {
-	return write(ctx, s, req, parseAppend, (*service.Service).Append, toAppendResponse, (*leaderConnection).Append)
+	return write(ctx, s, req, parseAppend, (*service.Service).Append, toAppendResponse)
 }
 
 // parseAppend returns an append that shares the request's payload.
@@ -80,8 +80,7 @@ func versionIfAny(version uint64) *uint64 {
 func (s *Server) AppendBatch(
 	ctx context.Context, req *tidemarkv1.AppendBatchRequest,
 ) (*tidemarkv1.AppendBatchResponse, error) {
-	return write(ctx, s, req, parseBatch, (*service.Service).AppendBatch, toBatchResponse,
-		(*leaderConnection).AppendBatch)
+	return write(ctx, s, req, parseBatch, (*service.Service).AppendBatch, toBatchResponse)
 }
 
 func parseBatch(req *tidemarkv1.AppendBatchRequest) (*service.Batch, error) {

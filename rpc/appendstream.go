@@ -12,7 +12,6 @@ import (
 	"tidemark/fsm"
 	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
-	"tidemark/internal/raftlog/cluster"
 	"tidemark/rpc/service"
 	"tidemark/rpc/tidemarkv1"
 )
@@ -25,22 +24,7 @@ type appendServer = grpc.BidiStreamingServer[tidemarkv1.AppendStreamRequest, tid
 func (s *Server) AppendStream(stream appendServer) error {
 	ctx := callContext(stream.Context())
 	err := s.service.AppendStream(ctx, &appendClient{stream: stream, framed: takesFrames(stream.Context())})
-	elsewhere, ok := err.(*service.NotLeaderError)
-	if !ok || isForwarded(ctx) {
-		return err
-	}
-	return s.relayAppends(stream, elsewhere.Leader)
-}
-
-// relayAppends passes a stream on to the leader.
-func (s *Server) relayAppends(stream appendServer, leader cluster.Leader) error {
-	connection, err := s.connect(leader)
-	if err != nil {
-		return err
-	}
-	defer s.leader.release(connection)
-	s.metrics.forwarded.WithLabelValues("AppendStream").Inc()
-	return s.relay(stream, connection)
+	return s.relayStream(ctx, "AppendStream", err, func(to *grpc.ClientConn) error { return s.relay(stream, to) })
 }
 
 // frames is the metadata of a side that understands frames.

@@ -114,7 +114,7 @@ func (a archiveServer) ThawArchive(
 	return write(ctx, a.server, req, parseRunWalk, ofArchive((*service.ArchiveOperator).Thaw),
 		func(step service.RunStep) *tidemarkv1.ThawArchiveResponse {
 			return &tidemarkv1.ThawArchiveResponse{Step: toArchiveStep(&step)}
-		}, (*leaderConnection).ThawArchive)
+		})
 }
 
 func parseRunWalk[Q any, P interface {
@@ -152,8 +152,7 @@ func toDamagedRun(p *archive.Problem) *tidemarkv1.DamagedRun {
 func (a archiveServer) CollectArchive(
 	ctx context.Context, req *tidemarkv1.CollectArchiveRequest,
 ) (*tidemarkv1.CollectArchiveResponse, error) {
-	return write(ctx, a.server, req, parseCollect, ofArchive((*service.ArchiveOperator).Collect), toCollected,
-		(*leaderConnection).CollectArchive)
+	return write(ctx, a.server, req, parseCollect, ofArchive((*service.ArchiveOperator).Collect), toCollected)
 }
 
 func parseCollect(req *tidemarkv1.CollectArchiveRequest) (r service.CollectRequest, err error) {
@@ -179,7 +178,7 @@ func (a archiveServer) ClaimArchive(
 	return write(ctx, a.server, req, parseNothing, ofArchive((*service.ArchiveOperator).Claim),
 		func(name tidemark.History) *tidemarkv1.ClaimArchiveResponse {
 			return &tidemarkv1.ClaimArchiveResponse{Owner: query.OwnerName(name)}
-		}, (*leaderConnection).ClaimArchive)
+		})
 }
 
 // AdoptArchive implements tidemarkv1.ArchiveServiceServer.
@@ -189,6 +188,5 @@ func (a archiveServer) AdoptArchive(
 	return write(ctx, a.server, req,
 		func(req *tidemarkv1.AdoptArchiveRequest) (string, error) { return req.GetOwner(), nil },
 		ofArchive((*service.ArchiveOperator).Adopt),
-		func(struct{}) *tidemarkv1.AdoptArchiveResponse { return &tidemarkv1.AdoptArchiveResponse{} },
-		(*leaderConnection).AdoptArchive)
+		func(struct{}) *tidemarkv1.AdoptArchiveResponse { return &tidemarkv1.AdoptArchiveResponse{} })
 }

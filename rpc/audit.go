@@ -12,8 +12,7 @@ import (
 func (s *Server) Audit(ctx context.Context, req *tidemarkv1.AuditRequest) (*tidemarkv1.AuditResponse, error) {
 	switch step := req.GetStep().(type) {
 	case *tidemarkv1.AuditRequest_Advance:
-		return write(ctx, s, req, parseAdvance, (*service.Service).AdvanceAudit, toAuditResponse,
-			(*leaderConnection).Audit)
+		return write(ctx, s, req, parseAdvance, (*service.Service).AdvanceAudit, toAuditResponse)
 	case *tidemarkv1.AuditRequest_Part:
 		return s.auditPart(ctx, req, step.Part)
 	}

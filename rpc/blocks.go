@@ -13,8 +13,7 @@ import (
 func (s *Server) UpdateBlocks(
 	ctx context.Context, req *tidemarkv1.UpdateBlocksRequest,
 ) (*tidemarkv1.UpdateBlocksResponse, error) {
-	return write(ctx, s, req, parseUpdateBlocks, (*service.Service).UpdateBlocks, toUpdateBlocksResponse,
-		(*leaderConnection).UpdateBlocks)
+	return write(ctx, s, req, parseUpdateBlocks, (*service.Service).UpdateBlocks, toUpdateBlocksResponse)
 }
 
 func parseUpdateBlocks(req *tidemarkv1.UpdateBlocksRequest) (*fsm.UpdateBlocks, error) {

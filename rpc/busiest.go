@@ -89,7 +89,7 @@ func (s *Server) askForLoad(ctx context.Context, m *cluster.Member) (*tidemarkv1
 	}
 	defer release()
 	request := &tidemarkv1.StatusRequest{Busiest: service.MaxBusiest, BusiestOfNode: true}
-	reply, err := connection.Status(s.asCaller(ctx), request)
+	reply, err := tidemarkv1.NewClusterServiceClient(connection.conn).Status(s.asCaller(ctx), request)
 	switch status.Code(err) {
 	case codes.OK:
 		return reply.GetBusiest(), nil

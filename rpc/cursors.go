@@ -17,7 +17,7 @@ import (
 
 // Ack implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Ack(ctx context.Context, req *tidemarkv1.AckRequest) (*tidemarkv1.AckResponse, error) {
-	return write(ctx, s, req, parseAck, (*service.Service).Ack, toAckResponse, (*leaderConnection).Ack)
+	return write(ctx, s, req, parseAck, (*service.Service).Ack, toAckResponse)
 }
 
 func parseAck(req *tidemarkv1.AckRequest) (service.Ack, error) {
@@ -69,7 +69,7 @@ func (r remote) Ack(ctx context.Context, leader cluster.Leader, a service.Ack) (
 			FloorSeqId: (*uint64)(item.Floor), MainReadSeqId: uint64(item.MainRead),
 		}
 	}
-	reply, err := forwardTo(ctx, r.Server, leader, "Ack", req, (*leaderConnection).Ack)
+	reply, err := forwardTo[tidemarkv1.AckResponse](ctx, r.Server, leader, "Ack", req)
 	if reasons.NameIn(status.Convert(err)) == reasons.NameOf(tidemark.ErrDiskFull) {
 		return acked, tidemark.ErrDiskFull // a sync goes on without the new cursors
 	}
@@ -88,8 +88,7 @@ func (r remote) Ack(ctx context.Context, leader cluster.Leader, a service.Ack) (
 func (s *Server) DeleteCursors(
 	ctx context.Context, req *tidemarkv1.DeleteCursorsRequest,
 ) (*tidemarkv1.DeleteCursorsResponse, error) {
-	return write(ctx, s, req, parseDeleteCursors, (*service.Service).DeleteCursors, toDeleteCursorsResponse,
-		(*leaderConnection).DeleteCursors)
+	return write(ctx, s, req, parseDeleteCursors, (*service.Service).DeleteCursors, toDeleteCursorsResponse)
 }
 
 func parseDeleteCursors(req *tidemarkv1.DeleteCursorsRequest) (service.DeleteCursorsRequest, error) {

@@ -17,8 +17,7 @@ import (
 func (s *Server) UpdateDialogs(
 	ctx context.Context, req *tidemarkv1.UpdateDialogsRequest,
 ) (*tidemarkv1.UpdateDialogsResponse, error) {
-	return write(ctx, s, req, parseUpdateDialogs, (*service.Service).UpdateDialogs, toUpdateDialogsResponse,
-		(*leaderConnection).UpdateDialogs)
+	return write(ctx, s, req, parseUpdateDialogs, (*service.Service).UpdateDialogs, toUpdateDialogsResponse)
 }
 
 func parseUpdateDialogs(req *tidemarkv1.UpdateDialogsRequest) (*fsm.UpdateDialogs, error) {

@@ -16,7 +16,7 @@ func (s *Server) Erase(ctx context.Context, req *tidemarkv1.EraseRequest) (*tide
 		return read(ctx, s, req, parse, (*service.Service).Erase, toEraseResponse)
 	}
 	reply := func(index uint64) *tidemarkv1.EraseResponse { return &tidemarkv1.EraseResponse{Index: index} }
-	return write(ctx, s, req, parseErasureMark, (*service.Service).MarkErasure, reply, (*leaderConnection).Erase)
+	return write(ctx, s, req, parseErasureMark, (*service.Service).MarkErasure, reply)
 }
 
 func parseErasureMark(req *tidemarkv1.EraseRequest) (begins bool, err error) {

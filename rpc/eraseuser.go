@@ -16,7 +16,7 @@ func (s *Server) EraseUser(
 	return write(ctx, s, req, parseUser, (*service.Service).EraseUser,
 		func(e service.UserErasure) *tidemarkv1.EraseUserResponse {
 			return &tidemarkv1.EraseUserResponse{Erasure: toUserErasure(e.Job), Position: e.Position.Token()}
-		}, (*leaderConnection).EraseUser)
+		})
 }
 
 // GetUserErasure implements tidemarkv1.TimelineServiceServer.

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"tidemark"
 	"tidemark/internal/api/reasons"
@@ -54,11 +55,10 @@ func read[Q, C, T, R any](
 }
 
 // write is read for what only the leader can do. If another node leads, the request is passed on to it
-// as it came, by forward. The caller's deadline and its cancellation reach the leader.
+// as it came. The caller's deadline and its cancellation reach the leader.
 func write[Q, C, T, R any](
 	ctx context.Context, s *Server, req *Q,
 	parse func(*Q) (C, error), do func(*service.Service, context.Context, C) (T, error), reply func(T) *R,
-	forward func(*leaderConnection, context.Context, *Q, ...grpc.CallOption) (*R, error),
 ) (*R, error) {
 	done, err := read(ctx, s, req, parse, do, reply)
 	if err == nil || isForwarded(ctx) {
@@ -69,13 +69,23 @@ func write[Q, C, T, R any](
 		return nil, err
 	}
 	method, _ := grpc.Method(ctx)
-	return forwardTo(ctx, s, elsewhere.Leader, s.metrics.nameOf(method), req, forward)
+	return forwardTo[R](ctx, s, elsewhere.Leader, s.metrics.nameOf(method), any(req).(proto.Message))
 }
 
+// methodOf has the full name of the method that takes a request. "buf lint" enforces that they are named alike.
+var methodOf = func() map[protoreflect.Name]string {
+	all := map[protoreflect.Name]string{}
+	for _, service := range services {
+		for _, method := range service.Methods {
+			all[protoreflect.Name(method.MethodName+"Request")] = "/" + service.ServiceName + "/" + method.MethodName
+		}
+	}
+	return all
+}()
+
 // forwardTo has the leader's server do a request.
-func forwardTo[Q, R any](
-	ctx context.Context, s *Server, leader cluster.Leader, method string, req *Q,
-	forward func(*leaderConnection, context.Context, *Q, ...grpc.CallOption) (*R, error),
+func forwardTo[R any](
+	ctx context.Context, s *Server, leader cluster.Leader, method string, req proto.Message,
 ) (*R, error) {
 	connection, release, err := s.connectFor(method, leader)
 	if err != nil {
@@ -84,32 +94,42 @@ func forwardTo[Q, R any](
 	defer release()
 	s.metrics.forwarded.WithLabelValues(method).Inc()
 	var sentTo peer.Peer
-	reply, err := forward(connection, s.marked(ctx), req, grpc.Peer(&sentTo))
-	if err != nil {
+	reply, fullMethod := new(R), methodOf[req.ProtoReflect().Descriptor().Name()]
+	if err := connection.conn.Invoke(s.marked(ctx), fullMethod, req, reply, grpc.Peer(&sentTo)); err != nil {
 		return nil, relayError(ctx, err, sentTo.Addr != nil)
 	}
 	return reply, nil
 }
 
+// relayStream has relay pass a stream on if err, with which this node has refused it, names the leader. It returns
+// any other err.
+func (s *Server) relayStream(ctx context.Context, method string, err error, relay func(*grpc.ClientConn) error) error {
+	elsewhere, ok := err.(*service.NotLeaderError)
+	if !ok || isForwarded(ctx) {
+		return err
+	}
+	connection, release, err := s.connectFor(method, elsewhere.Leader)
+	if err != nil {
+		return err
+	}
+	defer release()
+	s.metrics.forwarded.WithLabelValues(method).Inc()
+	return relay(connection.conn)
+}
+
 // connectFor returns a connection to the leader for a method. release must follow. The connection to the leader
 // closes soon after a change of leadership. A call that causes such a change takes the one to that member instead.
+// An error means that nothing was sent.
 func (s *Server) connectFor(method string, leader cluster.Leader) (c *leaderConnection, release func(), err error) {
 	if s.options.DialMember != nil && (method == "TransferLeadership" || method == "RemoveMember") {
 		return s.members.acquire(addressOf(leader))
 	}
-	c, err = s.connect(leader)
-	return c, func() { s.leader.release(c) }, err
-}
-
-// connect returns a connection to the leader. s.leader.release must follow. An error means that nothing
-// was sent.
-func (s *Server) connect(leader cluster.Leader) (*leaderConnection, error) {
-	connection, err := s.leader.acquire(leader)
+	c, err = s.leader.acquire(leader)
 	if now, _ := s.options.Node.Leader(); addressOf(now) != addressOf(leader) {
 		// It may have been replaced, and dropped, before it was connected to.
 		s.leaveFormerLeader()
 	}
-	return connection, err
+	return c, func() { s.leader.release(c) }, err
 }
 
 // marked returns ctx for a call to the leader, with who has made the call, and its trace.

@@ -14,7 +14,7 @@ func (a archiveServer) GiveUpRun(
 ) (*tidemarkv1.GiveUpRunResponse, error) {
 	return write(ctx, a.server, req,
 		func(req *tidemarkv1.GiveUpRunRequest) (string, error) { return req.GetObject(), nil },
-		ofArchive((*service.ArchiveOperator).GiveUpRun), toGivenUp, (*leaderConnection).GiveUpRun)
+		ofArchive((*service.ArchiveOperator).GiveUpRun), toGivenUp)
 }
 
 func toGivenUp(g archive.GivenUp) *tidemarkv1.GiveUpRunResponse {

@@ -16,10 +16,9 @@ import (
 // Import implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Import(ctx context.Context, req *tidemarkv1.ImportRequest) (*tidemarkv1.ImportResponse, error) {
 	if req.GetMarks() != nil {
-		return write(ctx, s, req, parseImportedMarks, (*service.Service).ImportMarks, toMarksResponse,
-			(*leaderConnection).Import)
+		return write(ctx, s, req, parseImportedMarks, (*service.Service).ImportMarks, toMarksResponse)
 	}
-	return write(ctx, s, req, parseImport, (*service.Service).Import, toImportResponse, (*leaderConnection).Import)
+	return write(ctx, s, req, parseImport, (*service.Service).Import, toImportResponse)
 }
 
 func parseImportedMarks(req *tidemarkv1.ImportRequest) (*service.ImportedMarks, error) {

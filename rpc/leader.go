@@ -18,7 +18,6 @@ import (
 	"tidemark/internal/api/requests"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/rpc/tidemarkv1"
 )
 
 // leaderConnections keeps one connection to whoever leads. When another node leads, or the leader has
@@ -42,14 +41,8 @@ func addressOf(leader cluster.Leader) leaderAddress {
 	return leaderAddress{leader.ID, leader.RaftAddress}
 }
 
-// leaderConnection is a client of the leader's server.
+// leaderConnection is a connection to the leader's server.
 type leaderConnection struct {
-	tidemarkv1.TimelineServiceClient
-	tidemarkv1.ClusterServiceClient
-	tidemarkv1.AccessServiceClient
-	tidemarkv1.SessionServiceClient
-	tidemarkv1.ArchiveServiceClient
-
 	address leaderAddress
 	conn    *grpc.ClientConn
 	// dialTime is the duration of the last dial, which takes two or three round trips.
@@ -109,14 +102,7 @@ func (l *leaderConnections) acquire(leader cluster.Leader) (*leaderConnection, e
 		}
 		// Its calls go on: this caller may have looked before the last change of leader.
 		l.drop()
-		l.current = &leaderConnection{
-			TimelineServiceClient: tidemarkv1.NewTimelineServiceClient(conn),
-			ClusterServiceClient:  tidemarkv1.NewClusterServiceClient(conn),
-			AccessServiceClient:   tidemarkv1.NewAccessServiceClient(conn),
-			SessionServiceClient:  tidemarkv1.NewSessionServiceClient(conn),
-			ArchiveServiceClient:  tidemarkv1.NewArchiveServiceClient(conn),
-			address:               address, conn: conn, dialTime: dialTime, users: 1,
-		}
+		l.current = &leaderConnection{address: address, conn: conn, dialTime: dialTime, users: 1}
 	}
 	l.current.users++
 	return l.current, nil

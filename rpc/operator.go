@@ -173,8 +173,7 @@ func toJobs(all []jobs.Status) []*tidemarkv1.Job {
 func (s *Server) AddMember(
 	ctx context.Context, req *tidemarkv1.AddMemberRequest,
 ) (*tidemarkv1.AddMemberResponse, error) {
-	return write(ctx, s, req, parseAddMember, (*service.Service).AddMember, toAddMemberResponse,
-		(*leaderConnection).AddMember)
+	return write(ctx, s, req, parseAddMember, (*service.Service).AddMember, toAddMemberResponse)
 }
 
 func parseAddMember(req *tidemarkv1.AddMemberRequest) (service.NewMember, error) {
@@ -189,8 +188,7 @@ func toAddMemberResponse(members []cluster.Member) *tidemarkv1.AddMemberResponse
 func (s *Server) RemoveMember(
 	ctx context.Context, req *tidemarkv1.RemoveMemberRequest,
 ) (*tidemarkv1.RemoveMemberResponse, error) {
-	return write(ctx, s, req, parseNodeID, (*service.Service).RemoveMember, toRemoveMemberResponse,
-		(*leaderConnection).RemoveMember)
+	return write(ctx, s, req, parseNodeID, (*service.Service).RemoveMember, toRemoveMemberResponse)
 }
 
 // parseNodeID returns the id of a request that says nothing else.
@@ -209,8 +207,7 @@ func toRemoveMemberResponse(members []cluster.Member) *tidemarkv1.RemoveMemberRe
 func (s *Server) PromoteMember(
 	ctx context.Context, req *tidemarkv1.PromoteMemberRequest,
 ) (*tidemarkv1.PromoteMemberResponse, error) {
-	return write(ctx, s, req, parseNodeID, (*service.Service).PromoteMember, toPromoteMemberResponse,
-		(*leaderConnection).PromoteMember)
+	return write(ctx, s, req, parseNodeID, (*service.Service).PromoteMember, toPromoteMemberResponse)
 }
 
 func toPromoteMemberResponse(members []cluster.Member) *tidemarkv1.PromoteMemberResponse {
@@ -221,8 +218,7 @@ func toPromoteMemberResponse(members []cluster.Member) *tidemarkv1.PromoteMember
 func (s *Server) TransferLeadership(
 	ctx context.Context, req *tidemarkv1.TransferLeadershipRequest,
 ) (*tidemarkv1.TransferLeadershipResponse, error) {
-	return write(ctx, s, req, parseNodeID, (*service.Service).TransferLeadership, toTransferLeadershipResponse,
-		(*leaderConnection).TransferLeadership)
+	return write(ctx, s, req, parseNodeID, (*service.Service).TransferLeadership, toTransferLeadershipResponse)
 }
 
 func toTransferLeadershipResponse(leader string) *tidemarkv1.TransferLeadershipResponse {
@@ -242,7 +238,7 @@ func (s *Server) Drain(ctx context.Context, req *tidemarkv1.DrainRequest) (*tide
 func (s *Server) ResetClock(
 	ctx context.Context, req *tidemarkv1.ResetClockRequest,
 ) (*tidemarkv1.ResetClockResponse, error) {
-	return write(ctx, s, req, parseNothing, resetClock, toResetClockResponse, (*leaderConnection).ResetClock)
+	return write(ctx, s, req, parseNothing, resetClock, toResetClockResponse)
 }
 
 func parseNothing[Q any](*Q) (struct{}, error) { return struct{}{}, nil }

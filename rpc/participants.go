@@ -22,8 +22,7 @@ func (s *Server) SetParticipants(
 	parse := func(req *tidemarkv1.SetParticipantsRequest) (*fsm.SetParticipants, error) {
 		return parseSetParticipants(req, whole)
 	}
-	return write(ctx, s, req, parse, (*service.Service).SetParticipants, toSetParticipantsResponse,
-		(*leaderConnection).SetParticipants)
+	return write(ctx, s, req, parse, (*service.Service).SetParticipants, toSetParticipantsResponse)
 }
 
 func parseSetParticipants(req *tidemarkv1.SetParticipantsRequest, whole bool) (*fsm.SetParticipants, error) {

@@ -19,8 +19,7 @@ func (s *Server) SetPolicy(
 	if req.GetDryRun() {
 		return read(ctx, s, req, parsePolicyChanges, (*service.Service).TryPolicies, toPolicyTrial)
 	}
-	return write(ctx, s, req, parseSetPolicy, (*service.Service).SetPolicy, toSetPolicyResponse,
-		(*leaderConnection).SetPolicy)
+	return write(ctx, s, req, parseSetPolicy, (*service.Service).SetPolicy, toSetPolicyResponse)
 }
 
 func parseSetPolicy(req *tidemarkv1.SetPolicyRequest) (tidemark.Policy, error) {

@@ -13,8 +13,7 @@ import (
 func (s *Server) SetRecipients(
 	ctx context.Context, req *tidemarkv1.SetRecipientsRequest,
 ) (*tidemarkv1.SetRecipientsResponse, error) {
-	return write(ctx, s, req, parseSetRecipients, (*service.Service).SetRecipients, toSetRecipientsResponse,
-		(*leaderConnection).SetRecipients)
+	return write(ctx, s, req, parseSetRecipients, (*service.Service).SetRecipients, toSetRecipientsResponse)
 }
 
 func parseSetRecipients(req *tidemarkv1.SetRecipientsRequest) (*fsm.SetRecipients, error) {

@@ -35,13 +35,13 @@ type appendRelay struct {
 	end    error
 }
 
-func (s *Server) relay(stream appendServer, to *leaderConnection) error {
+func (s *Server) relay(stream appendServer, to *grpc.ClientConn) error {
 	ctx, cancel := context.WithCancel(s.marked(stream.Context()))
 	defer cancel()
 	if takesFrames(ctx) {
 		ctx = metadata.AppendToOutgoingContext(ctx, wire.FramesKey, wire.FramesVersion)
 	}
-	upstream, err := to.AppendStream(ctx)
+	upstream, err := tidemarkv1.NewTimelineServiceClient(to).AppendStream(ctx)
 	if err != nil {
 		return relayError(ctx, err, false)
 	}

@@ -30,7 +30,7 @@ func (s *Server) Revise(ctx context.Context, req *tidemarkv1.ReviseRequest) (*ti
 			return s.ReviseByID(ctx, target, c)
 		}
 	}
-	return write(ctx, s, req, parse, do, toReviseResponse, (*leaderConnection).Revise)
+	return write(ctx, s, req, parse, do, toReviseResponse)
 }
 
 // editsWhole reports whether the headers of a call say that its edit has the whole content. A gateway of 0.6 forwards

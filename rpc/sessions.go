@@ -17,12 +17,9 @@ import (
 )
 
 // onBoard has the leader's switchboard answer a request as it is.
-func onBoard[Q, R any](
-	ctx context.Context, s *Server, req *Q, answer func(context.Context) (*R, error),
-	forward func(*leaderConnection, context.Context, *Q, ...grpc.CallOption) (*R, error),
-) (*R, error) {
+func onBoard[Q, R any](ctx context.Context, s *Server, req *Q, answer func(context.Context) (*R, error)) (*R, error) {
 	do := func(_ *service.Service, ctx context.Context, _ struct{}) (*R, error) { return answer(ctx) }
-	return write(ctx, s, req, parseNothing, do, func(reply *R) *R { return reply }, forward)
+	return write(ctx, s, req, parseNothing, do, func(reply *R) *R { return reply })
 }
 
 // Signal implements tidemarkv1.SessionServiceServer.
@@ -39,7 +36,7 @@ func (s *Server) Signal(ctx context.Context, req *tidemarkv1.SignalRequest) (*ti
 			return &tidemarkv1.SignalResponse{Gateways: s.board.Signal(req)}, nil
 		}
 		return s.streamText(ctx, req)
-	}, (*leaderConnection).Signal)
+	})
 }
 
 // streamText passes on an admitted signal with streamed text. Every route to a gateway leads through the leader, and
@@ -76,7 +73,7 @@ func (s *Server) GetPresence(
 			return nil, err
 		}
 		return s.board.PresenceFor(viewer, users)
-	}, (*leaderConnection).GetPresence)
+	})
 }
 
 // ListSessions implements tidemarkv1.SessionServiceServer.
@@ -93,7 +90,7 @@ func (s *Server) ListSessions(
 		}
 		req.Limit = uint32(asked.Limit)
 		return s.board.ListSessions(ctx, req), nil
-	}, (*leaderConnection).ListSessions)
+	})
 }
 
 // CloseSession implements tidemarkv1.SessionServiceServer.
@@ -105,7 +102,7 @@ func (s *Server) CloseSession(
 		return reply, s.service.CloseSession(ctx, tidemark.Principal(req.GetUser()), req.GetDevice(), func() {
 			reply.Found = s.board.CloseSession(req.GetUser(), req.GetDevice())
 		})
-	}, (*leaderConnection).CloseSession)
+	})
 }
 
 // pushesTime bounds what an Explain waits for the gateways.
@@ -176,17 +173,7 @@ func (s *Server) Attach(stream switchboard.Stream) error {
 			return s.service.Has(ctx, verbs, id)
 		})
 	})
-	elsewhere, ok := err.(*service.NotLeaderError)
-	if !ok || isForwarded(ctx) {
-		return err
-	}
-	connection, err := s.connect(elsewhere.Leader)
-	if err != nil {
-		return err
-	}
-	defer s.leader.release(connection)
-	s.metrics.forwarded.WithLabelValues("Attach").Inc()
-	return s.relayAttach(stream, connection)
+	return s.relayStream(ctx, "Attach", err, func(to *grpc.ClientConn) error { return s.relayAttach(stream, to) })
 }
 
 // dialogNews begins with the first gateway that attaches, so a node without gateways does nothing for them.
@@ -226,10 +213,10 @@ func (a afterRemovals) Send(response *tidemarkv1.AttachResponse) error {
 }
 
 // relayAttach passes the stream of a gateway on to the leader, as it comes.
-func (s *Server) relayAttach(gateway grpc.ServerStream, to *leaderConnection) error {
+func (s *Server) relayAttach(gateway grpc.ServerStream, to *grpc.ClientConn) error {
 	ctx, end := context.WithCancelCause(s.marked(gateway.Context()))
 	defer end(nil)
-	leader, err := to.Attach(ctx)
+	leader, err := tidemarkv1.NewSessionServiceClient(to).Attach(ctx)
 	if err != nil {
 		return relayError(ctx, err, false)
 	}

@@ -11,7 +11,7 @@ import (
 
 // Trim implements tidemarkv1.TimelineServiceServer.
 func (s *Server) Trim(ctx context.Context, req *tidemarkv1.TrimRequest) (*tidemarkv1.TrimResponse, error) {
-	return write(ctx, s, req, parseTrim, (*service.Service).Trim, toTrimResponse, (*leaderConnection).Trim)
+	return write(ctx, s, req, parseTrim, (*service.Service).Trim, toTrimResponse)
 }
 
 func parseTrim(req *tidemarkv1.TrimRequest) (*service.TrimRequest, error) {
@@ -31,8 +31,7 @@ func toTrimResponse(w service.Written[fsm.TrimResult]) *tidemarkv1.TrimResponse 
 func (s *Server) DeleteTimeline(
 	ctx context.Context, req *tidemarkv1.DeleteTimelineRequest,
 ) (*tidemarkv1.DeleteTimelineResponse, error) {
-	return write(ctx, s, req, parseDeleteTimeline, (*service.Service).DeleteTimeline, toDeleteTimelineResponse,
-		(*leaderConnection).DeleteTimeline)
+	return write(ctx, s, req, parseDeleteTimeline, (*service.Service).DeleteTimeline, toDeleteTimelineResponse)
 }
 
 func parseDeleteTimeline(req *tidemarkv1.DeleteTimelineRequest) (*fsm.DeleteTimeline, error) {
@@ -49,8 +48,7 @@ func toDeleteTimelineResponse(w service.Written[fsm.DeleteTimelineResult]) *tide
 func (s *Server) UpdateTimeline(
 	ctx context.Context, req *tidemarkv1.UpdateTimelineRequest,
 ) (*tidemarkv1.UpdateTimelineResponse, error) {
-	return write(ctx, s, req, parseUpdateTimeline, (*service.Service).UpdateTimeline, toUpdateTimelineResponse,
-		(*leaderConnection).UpdateTimeline)
+	return write(ctx, s, req, parseUpdateTimeline, (*service.Service).UpdateTimeline, toUpdateTimelineResponse)
 }
 
 func parseUpdateTimeline(req *tidemarkv1.UpdateTimelineRequest) (*fsm.UpdateTimeline, error) {
