@@ -368,7 +368,8 @@ func TestCanGivesAParticipantWhatBothTheGrantAndTheRoleAllow(t *testing.T) {
 		for id, want := range map[tidemark.TimelineID]tidemark.Verbs{
 			"conv/1": tidemark.VerbTrim | tidemark.VerbRead, "conv/2": tidemark.VerbTrim,
 		} {
-			if got := must(c.Leader().Server.Service().Can(ctx, service.CanRequest{Timeline: id}))(t); got != want {
+			d := must(c.Leader().Server.Service().Decide(ctx, service.CanRequest{Timeline: id}))(t)
+			if got := d.Verbs | d.ParticipantVerbs&d.Participant.Role.Verbs(); got != want {
 				t.Errorf("on %s ann has %v, want %v", id, got, want)
 			}
 		}

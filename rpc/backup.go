@@ -26,7 +26,7 @@ func (s *Server) Backup(
 		Stale:    req.GetAllowStale(),
 		Reported: len(metadata.ValueFromIncomingContext(stream.Context(), wire.BackupReportKey)) > 0,
 	}
-	return s.service.BackupWith(stream.Context(), options,
+	return s.service.Backup(stream.Context(), options,
 		func(chunk []byte) error { return stream.Send(&tidemarkv1.BackupResponse{Chunk: chunk}) })
 }
 

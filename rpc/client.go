@@ -31,7 +31,7 @@ func ofClient(ctx context.Context, method string) context.Context {
 	return service.WithClient(ctx, c)
 }
 
-// clientStream is a stream with the context of ofClient.
+// clientStream is a stream with another context, such as that of ofClient.
 type clientStream struct {
 	grpc.ServerStream
 	ctx context.Context

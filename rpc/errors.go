@@ -7,24 +7,11 @@ import (
 
 	"tidemark"
 	"tidemark/internal/api/reasons"
-	"tidemark/internal/overload/retryafter"
 	"tidemark/rpc/tidemarkv1"
 )
 
-// Domain is the domain of every ErrorInfo that this API sends.
-const Domain = reasons.Domain
-
-// StatusOf turns an error into what a client is told; docs/errors.md lists the reasons. If the client should
-// come again later, retries says when; it may be nil.
-//
-// An error that is a status already passes unchanged: the leader's is the truth about what the leader did, and
-// that of an interceptor in Options.ServerOptions is meant for the client.
-func StatusOf(err error, retries *retryafter.Scheduler) *status.Status {
-	return reasons.StatusOf(err, retries)
-}
-
-// toStatus is StatusOf with the least time to come again that the reason has.
-func toStatus(err error) *status.Status { return StatusOf(err, nil) }
+// toStatus is reasons.StatusOf with the reason's minimum retry delay.
+func toStatus(err error) *status.Status { return reasons.StatusOf(err, nil) }
 
 // toItem is toStatus for one item of a call that has many.
 func toItem(err error) *tidemarkv1.Error {

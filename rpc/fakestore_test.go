@@ -15,12 +15,7 @@ import (
 // fakeStore holds one timeline, "t", of ten messages "m1" to "m10", and cursors of it.
 type fakeStore struct {
 	// The tests of tags, participants and dialogs use a real store.
-	query.TagSight
-	service.ParticipantStore
-	service.DialogStore
-	service.UserStore
-	query.ThreadSight
-	query.ReceiptSight
+	service.Store
 	ranges atomic.Pointer[query.Range]
 	pulls  atomic.Pointer[query.SyncQuery]
 	// read answers Read; nil gives the ten messages' head and no message.

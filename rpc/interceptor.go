@@ -180,7 +180,7 @@ func (s *Server) toldError(method string, err error) error {
 	if err == nil {
 		return nil
 	}
-	told := StatusOf(err, s.options.Retries)
+	told := reasons.StatusOf(err, s.options.Retries)
 	switch told.Code() {
 	case codes.Internal, codes.DataLoss:
 		if omitted, due := s.failures.Due(method + " " + reasons.NameOf(err)); due {

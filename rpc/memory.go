@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"tidemark"
+	"tidemark/internal/api/reasons"
 	"tidemark/internal/api/requests"
 	"tidemark/internal/overload"
 	"tidemark/rpc/tidemarkv1"
@@ -94,7 +95,7 @@ func isDispensable(fullMethod string) bool {
 
 // refuse counts a call that reaches no interceptor, and returns its status.
 func (s *Server) refuse(fullMethod string, err error) error {
-	told := StatusOf(err, s.options.Retries)
+	told := reasons.StatusOf(err, s.options.Retries)
 	if method := s.metrics.methods[fullMethod]; method != nil {
 		s.metrics.calls.WithLabelValues(method.name, told.Code().String()).Inc()
 	}

@@ -36,8 +36,6 @@ type Options struct {
 	// Options are those of the service behind the door. The server sets its Remote, RecordAt, OnAck, Meter
 	// and Recovered. With Auth, listeners for clients should be those of package pki.
 	service.Options
-	// Transport bounds connections; a zero field takes its value from DefaultTransport.
-	Transport Transport
 	// Registerer takes the metrics; nil leaves them unregistered.
 	Registerer prometheus.Registerer
 
@@ -108,7 +106,6 @@ type Server struct {
 // New makes a server and the service behind it, and starts to watch the node's health. It serves nothing
 // until Serve is called, and must be shut down even if that never happens.
 func New(o Options) (*Server, error) {
-	o.Transport = o.Transport.withDefaults()
 	if o.DialLeader == nil {
 		o.DialLeader = func(context.Context, cluster.Leader) (net.Conn, error) { return nil, tidemark.ErrNoLeader }
 	}
@@ -179,10 +176,17 @@ const (
 	// callWorkers is how many goroutines are kept for calls. A call needs a stack that a new goroutine
 	// has to grow to, in several steps. Calls beyond them get goroutines of their own.
 	callWorkers = 256
+	// maxConnectionCalls bounds the calls in flight on one connection. It is above what one frontend has in flight, and
+	// below what one may take from the others.
+	maxConnectionCalls = 4096
+	// A connection is pinged after keepaliveTime of silence, and closed if the answer takes keepaliveTimeout. That
+	// finds a dead peer in half a minute, and keeps most NATs awake.
+	keepaliveTime, keepaliveTimeout = 20 * time.Second, 10 * time.Second
+	// keepaliveMin is the shortest interval at which a client may ping. One that pings more often is cut off.
+	keepaliveMin = 5 * time.Second
 )
 
 func (s *Server) serverOptions() []grpc.ServerOption {
-	transport := &s.options.Transport
 	return []grpc.ServerOption{
 		grpc.ChainUnaryInterceptor(s.callUnary),
 		grpc.ChainStreamInterceptor(s.callStream),
@@ -192,19 +196,15 @@ func (s *Server) serverOptions() []grpc.ServerOption {
 		grpc.NumStreamWorkers(callWorkers),
 		grpc.MaxRecvMsgSize(requests.MaxBytes),
 		grpc.MaxHeaderListSize(maxHeaderBytes),
-		grpc.MaxConcurrentStreams(transport.MaxConnectionCalls),
+		grpc.MaxConcurrentStreams(maxConnectionCalls),
 		grpc.StaticStreamWindowSize(streamWindow),
 		grpc.StaticConnWindowSize(connectionWindow),
-		grpc.KeepaliveParams(keepalive.ServerParameters{
-			Time: transport.KeepaliveTime, Timeout: transport.KeepaliveTimeout,
-		}),
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
 		// A client begins at once. One that connects and is silent holds a file descriptor.
 		grpc.ConnectionTimeout(handshakeTimeout),
 		// Pings on an idle connection are welcome: by them a client finds out that the node is gone
 		// before it needs it.
-		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{
-			MinTime: transport.KeepaliveMin, PermitWithoutStream: true,
-		}),
+		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveMin, PermitWithoutStream: true}),
 		// Stop must not return while a handler still uses the store.
 		grpc.WaitForHandlers(true),
 	}

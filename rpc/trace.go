@@ -41,15 +41,8 @@ func (s *Server) traceStream(
 	}
 	ctx, span := s.startSpan(stream.Context(), info.FullMethod)
 	defer func() { endSpan(span, err) }()
-	return handler(srv, tracedStream{stream, ctx})
+	return handler(srv, clientStream{stream, ctx})
 }
-
-type tracedStream struct {
-	grpc.ServerStream
-	ctx context.Context
-}
-
-func (t tracedStream) Context() context.Context { return t.ctx }
 
 // startSpan continues the caller's trace, if its call has a W3C trace context.
 func (s *Server) startSpan(ctx context.Context, fullMethod string) (context.Context, trace.Span) {

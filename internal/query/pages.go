@@ -186,9 +186,6 @@ type Explained struct {
 	Applied uint64
 }
 
-// These types are the requests and answers for listing what a store holds. Programs that use the SDK do not need them.
-// They are here so that programs that embed pebblestore can name them; package internal/query has aliases.
-
 // CursorPage is one page of cursors.
 type CursorPage struct {
 	Cursors []tidemark.Cursor

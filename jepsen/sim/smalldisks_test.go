@@ -113,7 +113,7 @@ func (c *smallCluster) noRoom(cause error) *Finding {
 func (c *smallCluster) backUpSlowly(ctx context.Context, n *Node, perChunk time.Duration) <-chan error {
 	ended := make(chan error, 1)
 	go func() {
-		ended <- n.running().service.Backup(ctx, nil, func([]byte) error {
+		ended <- n.running().service.Backup(ctx, service.BackupOptions{}, func([]byte) error {
 			pause.For(ctx, perChunk)
 			return ctx.Err()
 		})

@@ -14,7 +14,7 @@ import (
 
 	"tidemark"
 	"tidemark/client"
-	"tidemark/rpc"
+	"tidemark/internal/api/reasons"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/rpctest"
 )
@@ -187,7 +187,7 @@ func TestATimeoutSaysWhatToDo(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	_, err := s.search(ctx, words("one"))
-	told := rpc.StatusOf(err, nil)
+	told := reasons.StatusOf(err, nil)
 	if told.Code() != codes.DeadlineExceeded || !strings.Contains(told.Message(), "add") {
 		t.Errorf("the caller gets %v", told)
 	}

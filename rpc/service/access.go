@@ -226,13 +226,7 @@ type Decision struct {
 	Conversation tidemark.Conversation
 }
 
-// Can returns the verbs that the grants allow, with those of a participant.
-func (s *Service) Can(ctx context.Context, r CanRequest) (tidemark.Verbs, error) {
-	d, err := s.Decide(ctx, r)
-	return d.Verbs | d.ParticipantVerbs&d.Participant.Role.Verbs(), err
-}
-
-// Decide is Can with the reasons.
+// Decide returns the verbs that the grants allow, and those of a participant.
 func (s *Service) Decide(ctx context.Context, r CanRequest) (d Decision, err error) {
 	if r.Timeline != "" {
 		if err := r.Timeline.Validate("timeline"); err != nil {

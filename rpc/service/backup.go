@@ -44,33 +44,23 @@ type backups struct {
 	deliveries deliveries
 }
 
-// Backup sends a full backup of this node's state or, if after is not nil, the log entries after
-// the position at which an earlier backup ends. One runs at a time on a node, because the copy that
+// Backup sends a backup of this node's state. One runs at a time on a node, because the copy that
 // it reads from keeps disk space from being reclaimed.
 //
-// The backup has every write that was acknowledged before the call. The error wraps
+// Unless it is Stale, the backup has every write that was acknowledged before the call. The error wraps
 // tidemark.ErrNoLeader or ErrNotCaughtUp if the node cannot confirm that within Limits.LeaderWait.
-func (s *Service) Backup(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
-	return s.backups.backUp(ctx, BackupOptions{After: after}, send)
-}
-
-// BackupStale is Backup without a leader. It sends what this node has applied, however old that is.
-func (s *Service) BackupStale(ctx context.Context, after *tidemark.Position, send func(chunk []byte) error) error {
-	return s.backups.backUp(ctx, BackupOptions{After: after, Stale: true}, send)
+func (s *Service) Backup(ctx context.Context, o BackupOptions, send func(chunk []byte) error) error {
+	return s.backups.backUp(ctx, o, send)
 }
 
 // BackupOptions say which backup is wanted.
 type BackupOptions struct {
-	// After and Stale are as in Backup and BackupStale.
+	// After, if not nil, asks only for the log entries after the position at which an earlier backup ends.
 	After *tidemark.Position
+	// Stale needs no leader. The backup has what this node has applied, however old that is.
 	Stale bool
 	// Reported says that the caller calls ReportBackup when it has stored the backup. It does not count until then.
 	Reported bool
-}
-
-// BackupWith is Backup with options.
-func (s *Service) BackupWith(ctx context.Context, o BackupOptions, send func(chunk []byte) error) error {
-	return s.backups.backUp(ctx, o, send)
 }
 
 // RestorePoint returns when the last Backup began that this node has delivered since its start, or the zero time.

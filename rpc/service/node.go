@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/fsm"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
 )
@@ -40,7 +41,7 @@ type Follower interface {
 	Staleness() time.Duration
 }
 
-// seekerOf returns the node as a raftlog.CommitSeeker. Follower lacks those methods, because programs implement it.
+// seekerOf returns the node as a raftlog.CommitSeeker. A node that waits for disk space is none.
 func seekerOf(node Follower) raftlog.CommitSeeker {
 	if seeker, ok := node.(raftlog.CommitSeeker); ok {
 		return seeker
@@ -97,6 +98,8 @@ type Housekeeper interface {
 	ErasureStarted()
 	// RevisionsImported says that there may be new revision entries with old times.
 	RevisionsImported()
+	// TimersLagFor reports whether an append would add to timers that have fallen behind.
+	TimersLagFor(*fsm.Append) bool
 }
 
 // Meter counts what the service does. Its methods must not block.
@@ -115,8 +118,9 @@ type (
 	noHousekeeper struct{}
 )
 
-func (noMeter) Appended(bool, time.Duration) {}
-func (noMeter) Refused(string)               {}
-func (noMeter) BackupStalled()               {}
-func (noHousekeeper) ErasureStarted()        {}
-func (noHousekeeper) RevisionsImported()     {}
+func (noMeter) Appended(bool, time.Duration)        {}
+func (noMeter) Refused(string)                      {}
+func (noMeter) BackupStalled()                      {}
+func (noHousekeeper) ErasureStarted()               {}
+func (noHousekeeper) RevisionsImported()            {}
+func (noHousekeeper) TimersLagFor(*fsm.Append) bool { return false }

@@ -204,9 +204,6 @@ func (s *Service) makeParts() {
 	}
 }
 
-// Limits returns the limits in force.
-func (s *Service) Limits() Limits { return s.limits }
-
 // Stop refuses new calls and has streams end after they have answered what they proposed. It
 // does not wait for them.
 func (s *Service) Stop() { s.stopOnce.Do(func() { close(s.stopping) }) }

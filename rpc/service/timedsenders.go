@@ -15,16 +15,8 @@ const limitTimed = "messages with timers"
 var errTimersLag = fmt.Errorf("%w: no more %s, until the overdue ones are removed",
 	raftlog.ErrConversationBusy, limitTimed)
 
-// timerKeeper is a Housekeeper that runs the timers; a *housekeeping.Keeper is one.
-type timerKeeper interface {
-	TimersLagFor(*fsm.Append) bool
-}
-
 // isSlowed reports whether an append would add to timers that have fallen behind.
-func (s *Service) isSlowed(a *fsm.Append) bool {
-	keeper, ok := s.options.Housekeeper.(timerKeeper)
-	return ok && keeper.TimersLagFor(a)
-}
+func (s *Service) isSlowed(a *fsm.Append) bool { return s.options.Housekeeper.TimersLagFor(a) }
 
 // slowTimed refuses appends, on the leader, if one of them is slowed. A wait in its place would hold room that other
 // senders need.

@@ -49,11 +49,6 @@ func (d *Door) serveAppend(x *exchange) error {
 	return AnswerAppend(x.w, x.r, request.GetTimeline(), reply)
 }
 
-// WriteAppended is AnswerAppend for a request that has passed no proxy with a path prefix.
-func WriteAppended(w http.ResponseWriter, timeline string, reply *pb.AppendResponse) error {
-	return AnswerAppend(w, nil, timeline, reply)
-}
-
 // AnswerAppend answers the append that r has asked for, or writes nothing and returns why not.
 func AnswerAppend(w http.ResponseWriter, r *http.Request, timeline string, reply *pb.AppendResponse) error {
 	query := url.Values{"seq_id": {strconv.FormatUint(reply.GetSeqId(), 10)}}
