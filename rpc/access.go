@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"google.golang.org/protobuf/types/known/durationpb"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tidemark"
 	"tidemark/fsm"
@@ -109,14 +108,13 @@ func parseListAccess(req *tidemarkv1.ListAccessRequest) (r *service.ListAccessRe
 }
 
 func toListAccessResponse(list service.AccessList) *tidemarkv1.ListAccessResponse {
-	reply := &tidemarkv1.ListAccessResponse{NextPageToken: list.NextPageToken, Position: list.Position.Token()}
-	for _, record := range list.Records {
-		reply.Records = append(reply.Records, toAccessRecord(record))
+	return &tidemarkv1.ListAccessResponse{
+		Records: convertAll(list.Records, toAccessRecord), NextPageToken: list.NextPageToken,
+		Position: list.Position.Token(),
 	}
-	return reply
 }
 
-func toAccessRecord(r tidemark.AccessRecord) *tidemarkv1.AccessRecord {
+func toAccessRecord(r *tidemark.AccessRecord) *tidemarkv1.AccessRecord {
 	out := &tidemarkv1.AccessRecord{}
 	switch {
 	case r.Grant != nil:
@@ -131,7 +129,7 @@ func toAccessRecord(r tidemark.AccessRecord) *tidemarkv1.AccessRecord {
 	case r.Key != nil:
 		out.Record = &tidemarkv1.AccessRecord_Key{Key: &tidemarkv1.ApiKey{
 			Name: r.Key.Name, Principal: string(r.Key.Principal), IssuedAt: toTimestamp(r.Key.Current.Issued),
-			ExpiresAt: toExpiry(r.Key.Current.Expires), PreviousExpiresAt: toExpiry(r.Key.Previous.Expires),
+			ExpiresAt: timeIfAny(r.Key.Current.Expires), PreviousExpiresAt: timeIfAny(r.Key.Previous.Expires),
 		}}
 	case r.Revocation != nil:
 		out.Record = &tidemarkv1.AccessRecord_Revocation{Revocation: &tidemarkv1.Revocation{
@@ -139,14 +137,6 @@ func toAccessRecord(r tidemark.AccessRecord) *tidemarkv1.AccessRecord {
 		}}
 	}
 	return out
-}
-
-// toExpiry leaves out 0, which stands for never.
-func toExpiry(t tidemark.Time) *timestamppb.Timestamp {
-	if t == 0 {
-		return nil
-	}
-	return toTimestamp(t)
 }
 
 // WhoAmI implements tidemarkv1.AccessServiceServer.
@@ -159,14 +149,10 @@ func whoAmI(s *service.Service, ctx context.Context, _ struct{}) (service.Identi
 }
 
 func toWhoAmIResponse(id service.Identity) *tidemarkv1.WhoAmIResponse {
-	reply := &tidemarkv1.WhoAmIResponse{
-		Principal: id.Name, Method: id.Method.String(), Key: id.Key, ExpiresAt: toExpiry(id.Expires),
-		Verbs: id.Verbs.Names(), SignedOutDevices: id.SignedOut,
+	return &tidemarkv1.WhoAmIResponse{
+		Principal: id.Name, Method: id.Method.String(), Key: id.Key, ExpiresAt: timeIfAny(id.Expires),
+		Verbs: id.Verbs.Names(), SignedOutDevices: id.SignedOut, Roles: namesAs[string](id.Roles),
 	}
-	for _, role := range id.Roles {
-		reply.Roles = append(reply.Roles, string(role))
-	}
-	return reply
 }
 
 // Can implements tidemarkv1.AccessServiceServer.

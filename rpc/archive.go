@@ -36,15 +36,12 @@ func (a archiveServer) GetArchiveStatus(
 }
 
 func toArchiveStatus(s service.ArchiveStatus) *tidemarkv1.GetArchiveStatusResponse {
-	reply := &tidemarkv1.GetArchiveStatusResponse{
+	return &tidemarkv1.GetArchiveStatusResponse{
 		Runs: s.State.Runs, Entries: s.State.Entries, StoredBytes: s.State.Stored, GarbageObjects: s.State.Garbage,
 		Policies: uint32(s.Policies), ClusterTime: timestamppb.New(s.Now), Node: toArchiveNode(&s),
+		ComparedAt: timeIfAny(s.State.Compared), Unclaimed: s.Unclaimed, MissingObjects: s.State.Missing,
+		Owners: toArchiveOwners(&s.Status),
 	}
-	if s.State.Compared != 0 {
-		reply.ComparedAt = timestamppb.New(s.State.Compared.Go())
-	}
-	reply.Unclaimed, reply.MissingObjects, reply.Owners = s.Unclaimed, s.State.Missing, toArchiveOwners(&s.Status)
-	return reply
 }
 
 func toArchiveOwners(s *archive.Status) (owners []*tidemarkv1.ArchiveOwner) {
@@ -52,9 +49,7 @@ func toArchiveOwners(s *archive.Status) (owners []*tidemarkv1.ArchiveOwner) {
 	for i, owner := range s.State.Owners {
 		converted := &tidemarkv1.ArchiveOwner{
 			Id: query.OwnerName(owner.History), Own: owner.History == s.Own, Foreign: owner.Foreign,
-		}
-		if owner.Adopted != 0 {
-			converted.AdoptedAt = timestamppb.New(owner.Adopted.Go())
+			AdoptedAt: timeIfAny(owner.Adopted),
 		}
 		if since := s.OldestGarbage[i]; since != 0 {
 			converted.GarbageSince = timestamppb.New(since.Go())
@@ -126,14 +121,11 @@ func parseRunWalk[Q any, P interface {
 }
 
 func toArchiveStep(step *service.RunStep) *tidemarkv1.ArchiveStep {
-	converted := &tidemarkv1.ArchiveStep{
+	return &tidemarkv1.ArchiveStep{
 		Runs: step.Runs, Entries: step.Entries, StoredBytes: step.Stored,
 		PassedRuns: step.Passed, TotalRuns: step.Total, NextPageToken: step.NextPageToken,
+		Damaged: convertAll(step.Problems, toDamagedRun),
 	}
-	for i := range step.Problems {
-		converted.Damaged = append(converted.Damaged, toDamagedRun(&step.Problems[i]))
-	}
-	return converted
 }
 
 func toDamagedRun(p *archive.Problem) *tidemarkv1.DamagedRun {

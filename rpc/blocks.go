@@ -39,11 +39,8 @@ func parseListBlocks(req *tidemarkv1.ListBlocksRequest) (r *service.BlocksReques
 }
 
 func toListBlocksResponse(list service.BlockList) *tidemarkv1.ListBlocksResponse {
-	reply := &tidemarkv1.ListBlocksResponse{
+	return &tidemarkv1.ListBlocksResponse{
+		Users:   namesAs[string](list.Users),
 		Version: list.Version, Position: list.Position.Token(), AppliedIndex: list.AppliedIndex,
 	}
-	for _, user := range list.Users {
-		reply.Users = append(reply.Users, string(user))
-	}
-	return reply
 }

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
@@ -18,6 +19,46 @@ func toTimestamp(t tidemark.Time) *timestamppb.Timestamp {
 		return nil
 	}
 	return timestamppb.New(t.Go())
+}
+
+// timeIfAny leaves out 0, which stands for never.
+func timeIfAny(t tidemark.Time) *timestamppb.Timestamp {
+	if t == 0 {
+		return nil
+	}
+	return toTimestamp(t)
+}
+
+// toMoment leaves out the zero time.
+func toMoment(t time.Time) *timestamppb.Timestamp {
+	if t.IsZero() {
+		return nil
+	}
+	return timestamppb.New(t)
+}
+
+// durationIfAny leaves out a duration that is not positive.
+func durationIfAny(d time.Duration) *durationpb.Duration {
+	if d <= 0 {
+		return nil
+	}
+	return durationpb.New(d)
+}
+
+// tokenIfAny leaves out the zero position.
+func tokenIfAny(p tidemark.Position) []byte {
+	if p == (tidemark.Position{}) {
+		return nil
+	}
+	return p.Token()
+}
+
+// digestIfAny leaves out the zero digest.
+func digestIfAny(d *tidemark.Digest) []byte {
+	if *d == (tidemark.Digest{}) {
+		return nil
+	}
+	return d[:]
 }
 
 func toHistory(h tidemark.History) *tidemarkv1.History {
@@ -70,23 +111,27 @@ func toCursor(c *tidemark.Cursor, h *tidemark.Head) *tidemarkv1.Cursor {
 	}
 }
 
-func timelineIDs(names []string) []tidemark.TimelineID {
-	if len(names) == 0 {
-		return nil
+// convertAll converts each item. It returns nil for none.
+func convertAll[T, R any](items []T, convert func(*T) R) (converted []R) {
+	converted = slices.Grow(converted, len(items))
+	for i := range items {
+		converted = append(converted, convert(&items[i]))
 	}
-	ids := make([]tidemark.TimelineID, len(names))
-	for i, name := range names {
-		ids[i] = tidemark.TimelineID(name)
-	}
-	return ids
+	return converted
 }
 
-func principals(names []string) (users []tidemark.Principal) {
+// namesAs gives each name another type. It returns nil for none.
+func namesAs[R, T ~string](names []T) (converted []R) {
+	converted = slices.Grow(converted, len(names))
 	for _, name := range names {
-		users = append(users, tidemark.Principal(name))
+		converted = append(converted, R(name))
 	}
-	return users
+	return converted
 }
+
+func timelineIDs(names []string) []tidemark.TimelineID { return namesAs[tidemark.TimelineID](names) }
+
+func principals(names []string) []tidemark.Principal { return namesAs[tidemark.Principal](names) }
 
 func seqIDs(numbers []uint64) (seqs []tidemark.SeqID) {
 	for _, n := range numbers {

@@ -44,13 +44,10 @@ func parseAckItems(field string, given []*tidemarkv1.AckItem) ([]fsm.AckItem, er
 }
 
 func toAckResponse(acked service.Acked) *tidemarkv1.AckResponse {
-	reply := &tidemarkv1.AckResponse{
+	return &tidemarkv1.AckResponse{
 		Cursors: toCursors(acked.Cursors, acked.Heads, nil), Failed: toTimelineErrors(acked.Failed),
+		Position: tokenIfAny(acked.Position),
 	}
-	if acked.Position != (tidemark.Position{}) {
-		reply.Position = acked.Position.Token()
-	}
-	return reply
 }
 
 // remote is the service.Remote of a server.

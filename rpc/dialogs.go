@@ -57,11 +57,9 @@ func parseUpdateDialogs(req *tidemarkv1.UpdateDialogsRequest) (*fsm.UpdateDialog
 }
 
 func toUpdateDialogsResponse(acked service.Acked) *tidemarkv1.UpdateDialogsResponse {
-	reply := &tidemarkv1.UpdateDialogsResponse{Failed: toTimelineErrors(acked.Failed), Version: acked.Position.Index}
-	if acked.Position != (tidemark.Position{}) {
-		reply.Position = acked.Position.Token()
+	return &tidemarkv1.UpdateDialogsResponse{
+		Failed: toTimelineErrors(acked.Failed), Version: acked.Position.Index, Position: tokenIfAny(acked.Position),
 	}
-	return reply
 }
 
 // ListDialogs implements tidemarkv1.TimelineServiceServer.
@@ -107,10 +105,7 @@ func toSyncDialogsResponse(list service.DialogList) *tidemarkv1.SyncDialogsRespo
 	reply := &tidemarkv1.SyncDialogsResponse{
 		Dialogs: toDialogs(&list), FromStart: list.FromStart, HasMore: list.More, SyncToken: list.Token,
 		Position: list.Position.Token(), AppliedIndex: list.AppliedIndex, History: toHistory(list.Position.History),
-		BlocksVersion: list.BlocksVersion,
-	}
-	for _, id := range list.Removed {
-		reply.Removed = append(reply.Removed, string(id))
+		BlocksVersion: list.BlocksVersion, Removed: namesAs[string](list.Removed),
 	}
 	if !list.More {
 		reply.Totals = toTotals(list.Totals)
@@ -130,10 +125,7 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 			ActiveAt:       toTimestamp(d.ActiveTime),
 			UnreadMentions: d.Mentions.Unread, NextMentionSeqId: uint64(d.Mentions.Next),
 			NotificationLevel: tidemarkv1.NotificationLevel(d.Notify), Threads: toDialogThreads(d.Threads),
-			Direct: d.Direct,
-		}
-		if d.MutedUntil != 0 {
-			dialogs[i].MutedUntil = toTimestamp(d.MutedUntil)
+			Direct: d.Direct, MutedUntil: timeIfAny(d.MutedUntil),
 		}
 		if list.Previews != nil {
 			dialogs[i].Preview = toPreview(&list.Previews[i])
@@ -141,9 +133,7 @@ func toDialogs(list *service.DialogList) []*tidemarkv1.Dialog {
 			dialogs[i].Channel = d.Channel
 			dialogs[i].QuietReactions = d.QuietReactions
 			dialogs[i].ReactionLimits = wire.ReactionLimits(d.ReactionLimits)
-			if digest := &list.Previews[i].LastDigest; *digest != (tidemark.Digest{}) {
-				dialogs[i].Digest = digest[:]
-			}
+			dialogs[i].Digest = digestIfAny(&list.Previews[i].LastDigest)
 		}
 	}
 	return dialogs

@@ -40,6 +40,7 @@ func toExplainedInbox(entry *tidemark.InboxEntry) *tidemarkv1.InboxEntry {
 func toExplainResponse(e service.Explanation) *tidemarkv1.ExplainResponse {
 	reply := &tidemarkv1.ExplainResponse{
 		LogIndex:       e.Index,
+		Inboxes:        convertAll(e.Inboxes, toExplainedInbox),
 		InboxCount:     uint64(e.InboxCount),
 		CursorCount:    e.CursorCount,
 		DeliveredCount: e.DeliveredCount,
@@ -49,9 +50,6 @@ func toExplainResponse(e service.Explanation) *tidemarkv1.ExplainResponse {
 		AppliedIndex:   e.AppliedIndex,
 	}
 	setMessages(reply, wire.ExplainMessage, sentRoom, e.Message)
-	for i := range e.Inboxes {
-		reply.Inboxes = append(reply.Inboxes, toExplainedInbox(&e.Inboxes[i]))
-	}
 	if u := e.User; u != nil {
 		reply.User = &tidemarkv1.ExplainedUser{
 			Reach: tidemarkv1.Reach(u.Reach), FirstSeqId: uint64(u.First), Inbox: toExplainedInbox(u.Inbox),

@@ -25,13 +25,10 @@ func parseImportedMarks(req *tidemarkv1.ImportRequest) (*service.ImportedMarks, 
 	if len(req.GetItems()) > 0 || len(req.GetPreviousDigest()) > 0 || req.GetTrimmed() != nil {
 		return nil, tidemark.Invalid("marks", "must not be given beside items, previous_digest or trimmed")
 	}
-	marks := &service.ImportedMarks{
+	return &service.ImportedMarks{
 		Timeline: tidemark.TimelineID(req.GetTimeline()), Read: tidemark.SeqID(req.GetMarks().GetReadSeqId()),
-	}
-	for _, user := range req.GetMarks().GetUsers() {
-		marks.Users = append(marks.Users, tidemark.Principal(user))
-	}
-	return marks, nil
+		Users: principals(req.GetMarks().GetUsers()),
+	}, nil
 }
 
 func toMarksResponse(at tidemark.Position) *tidemarkv1.ImportResponse {

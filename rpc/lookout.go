@@ -103,10 +103,3 @@ func parseMoment(field string, t *timestamppb.Timestamp) (time.Time, error) {
 	}
 	return t.AsTime(), nil
 }
-
-func toMoment(t time.Time) *timestamppb.Timestamp {
-	if t.IsZero() {
-		return nil
-	}
-	return timestamppb.New(t)
-}

@@ -39,7 +39,7 @@ func (s *Server) status(ctx context.Context) (*tidemarkv1.StatusResponse, []clus
 	status, saving := s.service.Status(ctx)
 	asking.Wait()
 	reply := toStatusResponse(&status)
-	reply.Jobs = toJobs(leaderJobs)
+	reply.Jobs = convertAll(leaderJobs, toJob)
 	if unknown != nil {
 		reply.JobsUnknownReason = unknown.Error()
 	}
@@ -75,7 +75,7 @@ func toStatusResponse(status *cluster.Status) *tidemarkv1.StatusResponse {
 		FirstLogIndex:       status.FirstLogIndex,
 		LastLogIndex:        status.LastLogIndex,
 		SnapshotIndex:       status.SnapshotIndex,
-		Members:             toMembers(status.Members),
+		Members:             convertAll(status.Members, toMember),
 		StartedAt:           timestamppb.New(status.StartedAt),
 		LogStore:            status.LogStore,
 		ClusterId:           status.History.Cluster.String(),
@@ -99,36 +99,27 @@ func toStatusResponse(status *cluster.Status) *tidemarkv1.StatusResponse {
 	return reply
 }
 
-func toMembers(members []cluster.Member) []*tidemarkv1.Member {
-	converted := make([]*tidemarkv1.Member, len(members))
-	for i := range members {
-		m := &members[i]
-		converted[i] = &tidemarkv1.Member{
-			NodeId: m.ID, RaftAddress: m.RaftAddress, ClientAddress: m.ClientAddress,
-			Role: tidemarkv1.MemberRole_MEMBER_ROLE_NON_VOTER, Leader: m.Leader, Reachable: m.Reachable,
-			AppliedIndex: m.AppliedIndex, Version: m.Version, Lag: m.Lag, Drained: m.Drained,
-			Stalled: m.Stalled, UnreachableReason: strings.ToValidUTF8(m.Unreachable, "?"),
-			BehindReason: strings.ToValidUTF8(m.Behind, "?"), Transfer: toTransfer(m.Transfer),
-		}
-		if !m.LastHeard.IsZero() {
-			converted[i].LastHeardAt = timestamppb.New(m.LastHeard)
-		}
-		if m.Voter {
-			converted[i].Role = tidemarkv1.MemberRole_MEMBER_ROLE_VOTER
-		}
-		if m.Standby {
-			// SDKs use each client address that they find here.
-			converted[i].ClientAddress = ""
-			converted[i].Standby = true
-			converted[i].StandbyAddress = m.ClientAddress
-		}
-		if m.StandbyLag > 0 {
-			converted[i].StandbyLag = durationpb.New(m.StandbyLag)
-		}
-		if m.ClockKnown {
-			converted[i].ClockOffset = durationpb.New(m.ClockOffset)
-			converted[i].ClockError = durationpb.New(m.ClockError)
-		}
+func toMember(m *cluster.Member) *tidemarkv1.Member {
+	converted := &tidemarkv1.Member{
+		NodeId: m.ID, RaftAddress: m.RaftAddress, ClientAddress: m.ClientAddress,
+		Role: tidemarkv1.MemberRole_MEMBER_ROLE_NON_VOTER, Leader: m.Leader, Reachable: m.Reachable,
+		AppliedIndex: m.AppliedIndex, Version: m.Version, Lag: m.Lag, Drained: m.Drained,
+		Stalled: m.Stalled, UnreachableReason: strings.ToValidUTF8(m.Unreachable, "?"),
+		BehindReason: strings.ToValidUTF8(m.Behind, "?"), Transfer: toTransfer(m.Transfer),
+		LastHeardAt: toMoment(m.LastHeard), StandbyLag: durationIfAny(m.StandbyLag),
+	}
+	if m.Voter {
+		converted.Role = tidemarkv1.MemberRole_MEMBER_ROLE_VOTER
+	}
+	if m.Standby {
+		// SDKs use each client address that they find here.
+		converted.ClientAddress = ""
+		converted.Standby = true
+		converted.StandbyAddress = m.ClientAddress
+	}
+	if m.ClockKnown {
+		converted.ClockOffset = durationpb.New(m.ClockOffset)
+		converted.ClockError = durationpb.New(m.ClockError)
 	}
 	return converted
 }
@@ -148,23 +139,16 @@ func toTransfer(t cluster.Transfer) *tidemarkv1.SnapshotTransfer {
 	return converted
 }
 
-func toJobs(all []jobs.Status) []*tidemarkv1.Job {
-	converted := make([]*tidemarkv1.Job, len(all))
-	for i := range all {
-		job := &all[i]
-		converted[i] = &tidemarkv1.Job{
-			Name: job.Name, Backlog: job.Backlog, BacklogIsLowerBound: job.More, Failures: job.Failures,
-			Failure: job.Failure, HeldReason: job.Held,
-		}
-		if job.Backlog > 0 {
-			converted[i].OldestDueAge = durationpb.New(job.Age)
-		}
-		if !job.LastSuccess.IsZero() {
-			converted[i].LastSuccessAt = timestamppb.New(job.LastSuccess)
-		}
-		if job.Failure != "" {
-			converted[i].FailingFor = durationpb.New(job.FailingFor)
-		}
+func toJob(job *jobs.Status) *tidemarkv1.Job {
+	converted := &tidemarkv1.Job{
+		Name: job.Name, Backlog: job.Backlog, BacklogIsLowerBound: job.More, Failures: job.Failures,
+		Failure: job.Failure, HeldReason: job.Held, LastSuccessAt: toMoment(job.LastSuccess),
+	}
+	if job.Backlog > 0 {
+		converted.OldestDueAge = durationpb.New(job.Age)
+	}
+	if job.Failure != "" {
+		converted.FailingFor = durationpb.New(job.FailingFor)
 	}
 	return converted
 }
@@ -181,7 +165,7 @@ func parseAddMember(req *tidemarkv1.AddMemberRequest) (service.NewMember, error)
 }
 
 func toAddMemberResponse(members []cluster.Member) *tidemarkv1.AddMemberResponse {
-	return &tidemarkv1.AddMemberResponse{Members: toMembers(members)}
+	return &tidemarkv1.AddMemberResponse{Members: convertAll(members, toMember)}
 }
 
 // RemoveMember implements tidemarkv1.ClusterServiceServer.
@@ -200,7 +184,7 @@ func parseNodeID[Q any, P interface {
 }
 
 func toRemoveMemberResponse(members []cluster.Member) *tidemarkv1.RemoveMemberResponse {
-	return &tidemarkv1.RemoveMemberResponse{Members: toMembers(members)}
+	return &tidemarkv1.RemoveMemberResponse{Members: convertAll(members, toMember)}
 }
 
 // PromoteMember implements tidemarkv1.ClusterServiceServer.
@@ -211,7 +195,7 @@ func (s *Server) PromoteMember(
 }
 
 func toPromoteMemberResponse(members []cluster.Member) *tidemarkv1.PromoteMemberResponse {
-	return &tidemarkv1.PromoteMemberResponse{Members: toMembers(members)}
+	return &tidemarkv1.PromoteMemberResponse{Members: convertAll(members, toMember)}
 }
 
 // TransferLeadership implements tidemarkv1.ClusterServiceServer.

@@ -108,9 +108,7 @@ func (s *Server) ListParticipants(
 				reply.Conversation = toConversation(&list.Conversation)
 				reply.RecipientsVersion = list.RecipientsVersion
 			}
-			for i := range list.Participants {
-				reply.Participants = append(reply.Participants, toParticipant(&list.Participants[i]))
-			}
+			reply.Participants = convertAll(list.Participants, toParticipant)
 			return reply
 		})
 }
@@ -158,9 +156,7 @@ func toFindUserResponse(found service.FoundUser) *tidemarkv1.FindUserResponse {
 		for _, seq := range trace.Sent {
 			converted.SeqIds = append(converted.SeqIds, uint64(seq))
 		}
-		for _, reader := range trace.Readers {
-			converted.Readers = append(converted.Readers, string(reader))
-		}
+		converted.Readers = namesAs[string](trace.Readers)
 		reply.Traces = append(reply.Traces, converted)
 	}
 	return reply

@@ -64,9 +64,7 @@ func parsePolicy(field string, given *tidemarkv1.Policy) (p tidemark.Policy, err
 	p.KeepAtLeast = given.GetKeepAtLeast()
 	p.KeepHot = given.GetKeepHot()
 	p.AckedByAll = given.GetAckedByAll()
-	for _, reader := range given.GetAckedBy() {
-		p.AckedBy = append(p.AckedBy, tidemark.ReaderID(reader))
-	}
+	p.AckedBy = namesAs[tidemark.ReaderID](given.GetAckedBy())
 	return p, nil
 }
 
@@ -99,33 +97,17 @@ func parseListPolicies(req *tidemarkv1.ListPoliciesRequest) (service.Consistency
 }
 
 func toListPoliciesResponse(list service.PolicyList) *tidemarkv1.ListPoliciesResponse {
-	reply := &tidemarkv1.ListPoliciesResponse{Position: list.Position.Token(), AppliedIndex: list.AppliedIndex}
-	for i := range list.Policies {
-		reply.Policies = append(reply.Policies, toPolicy(&list.Policies[i]))
+	return &tidemarkv1.ListPoliciesResponse{
+		Policies: convertAll(list.Policies, toPolicy), Position: list.Position.Token(), AppliedIndex: list.AppliedIndex,
 	}
-	return reply
 }
 
 func toPolicy(p *tidemark.Policy) *tidemarkv1.Policy {
-	converted := &tidemarkv1.Policy{
+	return &tidemarkv1.Policy{
 		Prefix: p.Prefix, MaxMessages: p.MaxMessages, MaxBytes: p.MaxBytes, AckedByAll: p.AckedByAll,
-		KeepAtLeast: p.KeepAtLeast, KeepHot: p.KeepHot,
+		KeepAtLeast: p.KeepAtLeast, KeepHot: p.KeepHot, AckedBy: namesAs[string](p.AckedBy),
 		Exact: p.Exact, Partial: p.NeedsMatch() && !p.Exact, FirstLimit: p.FirstLimit,
+		MaxAge: durationIfAny(p.MaxAge), CursorMaxIdle: durationIfAny(p.CursorMaxIdle),
+		CompactRevisionsAfter: durationIfAny(p.CompactRevisionsAfter), ArchiveAfter: durationIfAny(p.ArchiveAfter),
 	}
-	if p.MaxAge > 0 {
-		converted.MaxAge = durationpb.New(p.MaxAge)
-	}
-	if p.CursorMaxIdle > 0 {
-		converted.CursorMaxIdle = durationpb.New(p.CursorMaxIdle)
-	}
-	if p.CompactRevisionsAfter > 0 {
-		converted.CompactRevisionsAfter = durationpb.New(p.CompactRevisionsAfter)
-	}
-	if p.ArchiveAfter > 0 {
-		converted.ArchiveAfter = durationpb.New(p.ArchiveAfter)
-	}
-	for _, reader := range p.AckedBy {
-		converted.AckedBy = append(converted.AckedBy, string(reader))
-	}
-	return converted
 }

@@ -43,13 +43,8 @@ func parseListRecipients(req *tidemarkv1.ListRecipientsRequest) (r *service.List
 }
 
 func toListRecipientsResponse(list service.RecipientList) *tidemarkv1.ListRecipientsResponse {
-	reply := &tidemarkv1.ListRecipientsResponse{
-		Inboxes: make([]string,
-			len(list.Inboxes)), Version: list.Version, Count: list.Count, NextPageToken: list.NextPageToken,
-		Position: list.Position.Token(), AppliedIndex: list.AppliedIndex,
+	return &tidemarkv1.ListRecipientsResponse{
+		Inboxes: namesAs[string](list.Inboxes), Version: list.Version, Count: list.Count,
+		NextPageToken: list.NextPageToken, Position: list.Position.Token(), AppliedIndex: list.AppliedIndex,
 	}
-	for i, inbox := range list.Inboxes {
-		reply.Inboxes[i] = string(inbox)
-	}
-	return reply
 }

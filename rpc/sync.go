@@ -94,12 +94,7 @@ func toCaughtUp(c *query.CaughtUp) *tidemarkv1.CaughtUp {
 	if c.SeqID == 0 {
 		return nil
 	}
-	previous := make([][]byte, len(c.PreviousDigests))
-	for i := range previous {
-		if digest := &c.PreviousDigests[i]; *digest != (tidemark.Digest{}) {
-			previous[i] = digest[:]
-		}
-	}
+	previous := convertAll(c.PreviousDigests, digestIfAny)
 	return &tidemarkv1.CaughtUp{
 		SeqId: uint64(c.SeqID), Digest: c.Digest[:], PreviousDigests: previous, Skipped: c.Skipped,
 	}

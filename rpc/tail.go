@@ -102,9 +102,7 @@ func (c tailClient) Send(response service.TailResponse, status service.TailStatu
 	batch.AppliedIndex = status.AppliedIndex
 	batch.History = toHistory(status.History)
 	batch.StalenessMillis = toMillis(status.Staleness)
-	if status.Position != (tidemark.Position{}) {
-		batch.Position = status.Position.Token()
-	}
+	batch.Position = tokenIfAny(status.Position)
 	return c.stream.SendMsg(batch)
 }
 

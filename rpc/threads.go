@@ -52,11 +52,8 @@ func toDialogThreads(t *tidemark.DialogThreads) *tidemarkv1.DialogThreads {
 	if t == nil {
 		return nil
 	}
-	threads := &tidemarkv1.DialogThreads{
+	return &tidemarkv1.DialogThreads{
 		Unread: t.Unread, UnreadMentions: t.UnreadMentions, ReadSeqId: uint64(t.Read), Count: t.Count,
+		Latest: convertAll(t.Latest, toThread),
 	}
-	for i := range t.Latest {
-		threads.Latest = append(threads.Latest, toThread(&t.Latest[i]))
-	}
-	return threads
 }

@@ -53,12 +53,8 @@ func parseListTimelines(req *tidemarkv1.ListTimelinesRequest) (r *service.ListTi
 }
 
 func toListTimelinesResponse(list service.TimelineList) *tidemarkv1.ListTimelinesResponse {
-	reply := &tidemarkv1.ListTimelinesResponse{
+	return &tidemarkv1.ListTimelinesResponse{
 		Count: list.Count, NextPageToken: list.NextPageToken, Position: list.Position.Token(),
-		AppliedIndex: list.AppliedIndex,
+		AppliedIndex: list.AppliedIndex, Timelines: convertAll(list.Timelines, toDescribed),
 	}
-	for i := range list.Timelines {
-		reply.Timelines = append(reply.Timelines, toDescribed(&list.Timelines[i]))
-	}
-	return reply
 }

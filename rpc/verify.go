@@ -44,12 +44,9 @@ func parsePoints(field string, given []*tidemarkv1.VerifyPoint, limit int) (poin
 }
 
 func toVerifyResponse(v service.Verified) *tidemarkv1.VerifyResponse {
-	reply := &tidemarkv1.VerifyResponse{
+	return &tidemarkv1.VerifyResponse{
 		Equal: v.DiffersAt == 0, EqualToSeqId: uint64(v.EqualTo), DiffersAtSeqId: uint64(v.DiffersAt),
 		Timeline: toTimeline(&v.Head), Position: v.Position.Token(), AppliedIndex: v.AppliedIndex,
+		Digest: digestIfAny(&v.Digest),
 	}
-	if v.Digest != (tidemark.Digest{}) {
-		reply.Digest = v.Digest[:]
-	}
-	return reply
 }
