@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -131,11 +132,11 @@ func (k Kind) String() string {
 }
 
 func (c Config) withDefaults() Config {
-	orDefault(&c.HandshakeTimeout, 3*time.Second)
-	orDefault(&c.DialTimeout, 2*time.Second)
-	orDefault(&c.MaxConns, 256)
-	orDefault(&c.MaxConnsPerPeer, 32)
-	orDefault(&c.MaxHandshakes, 64)
+	c.HandshakeTimeout = cmp.Or(c.HandshakeTimeout, 3*time.Second)
+	c.DialTimeout = cmp.Or(c.DialTimeout, 2*time.Second)
+	c.MaxConns = cmp.Or(c.MaxConns, 256)
+	c.MaxConnsPerPeer = cmp.Or(c.MaxConnsPerPeer, 32)
+	c.MaxHandshakes = cmp.Or(c.MaxHandshakes, 64)
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -167,13 +168,6 @@ func (c Config) withDefaults() Config {
 		c.OnAccepted = func(string, Kind, bool) {}
 	}
 	return c
-}
-
-func orDefault[T comparable](v *T, d T) {
-	var zero T
-	if *v == zero {
-		*v = d
-	}
 }
 
 func (c Config) validate() error {

@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -86,10 +87,10 @@ type TransportConfig struct {
 }
 
 func (c TransportConfig) withDefaults() TransportConfig {
-	orDefault(&c.Timeout, 5*time.Second)
-	orDefault(&c.MaxPool, 3)
-	orDefault(&c.MaxMessageBytes, 64<<20)
-	orDefault(&c.StallTimeout, 30*time.Second)
+	c.Timeout = cmp.Or(c.Timeout, 5*time.Second)
+	c.MaxPool = cmp.Or(c.MaxPool, 3)
+	c.MaxMessageBytes = cmp.Or(c.MaxMessageBytes, 64<<20)
+	c.StallTimeout = cmp.Or(c.StallTimeout, 30*time.Second)
 	if c.AdmitSnapshot == nil {
 		c.AdmitSnapshot = func(int64) error { return nil }
 	}
@@ -111,7 +112,7 @@ func (c TransportConfig) withDefaults() TransportConfig {
 	if c.CandidateID == nil {
 		c.CandidateID = func(id string) string { return id }
 	}
-	orDefault(&c.HeartbeatPatience, 100*time.Millisecond)
+	c.HeartbeatPatience = cmp.Or(c.HeartbeatPatience, 100*time.Millisecond)
 	if c.OnStreamEnded == nil {
 		c.OnStreamEnded = func(string) {}
 	}

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -49,10 +50,7 @@ func (s *Service) ChangeAccess(ctx context.Context, c *tidemark.AccessChange) (c
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (changed AccessChanged, err error) {
 		w, err := proposeAct[fsm.ChangeAccessResult](ctx, s.trail, command.Encode(), c.Action.String(), c.String())
-		if err == nil {
-			err = w.Result.Err
-		}
-		if err != nil {
+		if err := cmp.Or(err, w.Result.Err); err != nil {
 			return changed, err
 		}
 		changed = AccessChanged{confirm(ctx, s.node, w.Position.Index), w.Position}
@@ -228,10 +226,8 @@ type Decision struct {
 
 // Decide returns the verbs that the grants allow, and those of a participant.
 func (s *Service) Decide(ctx context.Context, r CanRequest) (d Decision, err error) {
-	if r.Timeline != "" {
-		if err := r.Timeline.Validate("timeline"); err != nil {
-			return d, err
-		}
+	if err := validateIfGiven("timeline", r.Timeline); err != nil {
+		return d, err
 	}
 	if r.Reader != "" {
 		if r.Timeline == "" {

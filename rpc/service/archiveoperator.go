@@ -88,10 +88,8 @@ type runCursor struct {
 
 func (w RunWalk) parse(job string) (c runCursor, err error) {
 	c.prefix, c.query = w.Prefix, job+"\x00"+w.Prefix
-	if w.Prefix != "" {
-		if err := tidemark.TimelineID(w.Prefix).Validate("prefix"); err != nil {
-			return c, err
-		}
+	if err := validateIfGiven("prefix", tidemark.TimelineID(w.Prefix)); err != nil {
+		return c, err
 	}
 	after, err := parsePageToken(w.PageToken, c.query, &c.consistency)
 	if after == nil {

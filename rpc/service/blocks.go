@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"tidemark"
@@ -19,10 +20,7 @@ func (s *Service) UpdateBlocks(ctx context.Context, c *fsm.UpdateBlocks) (tidema
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (tidemark.Position, error) {
 		w, err := propose[fsm.AckResult](ctx, s.proposer, c.Encode())
-		if err == nil {
-			err = w.Result.Err
-		}
-		return w.Position, err
+		return w.Position, cmp.Or(err, w.Result.Err)
 	})
 }
 

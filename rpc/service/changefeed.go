@@ -51,10 +51,8 @@ type Changes struct {
 // Changes sends the change feed until ctx ends, the service stops or send fails. Responses without
 // changes say where the stream has begun, that it has caught up, or that it is alive.
 func (s *Service) Changes(ctx context.Context, r *ChangesRequest, send func(*Changes) error) error {
-	if r.Prefix != "" {
-		if err := tidemark.TimelineID(r.Prefix).Validate("prefix"); err != nil {
-			return err
-		}
+	if err := validateIfGiven("prefix", tidemark.TimelineID(r.Prefix)); err != nil {
+		return err
 	}
 	if err := s.guard.authorize(ctx, followsChanges(r.Prefix, r.WithoutContent)); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -261,10 +262,7 @@ func (s *Service) DeleteCursors(
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.DeleteCursorsResult], error) {
 		w, err := propose[fsm.DeleteCursorsResult](ctx, s.proposer, command.Encode())
-		if err == nil {
-			err = w.Result.Err
-		}
-		return w, err
+		return w, cmp.Or(err, w.Result.Err)
 	})
 }
 

@@ -115,10 +115,8 @@ func (s *Service) beginDialogs(
 func (s *Service) awaitDialogs(
 	ctx context.Context, c *Consistency, prefix string, users ...tidemark.Principal,
 ) (*dialogScopes, time.Duration, error) {
-	if prefix != "" {
-		if err := tidemark.TimelineID(prefix).Validate("prefix"); err != nil {
-			return nil, 0, err
-		}
+	if err := validateIfGiven("prefix", tidemark.TimelineID(prefix)); err != nil {
+		return nil, 0, err
 	}
 	p, age, err := s.guard.awaitAllowed(ctx, c, func(p *access.Permissions) (err error) {
 		for i := 0; i < len(users) && err == nil; i++ {

@@ -121,10 +121,8 @@ func (s *Service) ReceiptsFrom(c *tidemark.Cursor) tidemark.SeqID {
 }
 
 func (r *ExplainRequest) validate() error {
-	if r.User != "" {
-		if err := r.User.Validate("user"); err != nil {
-			return err
-		}
+	if err := validateIfGiven("user", r.User); err != nil {
+		return err
 	}
 	if err := r.Timeline.Validate("timeline"); err != nil {
 		return err

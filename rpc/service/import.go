@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -33,10 +34,7 @@ func (s *Service) Import(ctx context.Context, c *fsm.Import) (w Written[fsm.Impo
 	return onLeader(ctx, s.leader, func(ctx context.Context) (Written[fsm.ImportResult], error) {
 		w, err := proposeAct[fsm.ImportResult](ctx, s.trail, encoded, "import",
 			fmt.Sprintf("%d entries into %s from SeqId %d", len(c.Items), c.Timeline, c.First))
-		if err == nil {
-			err = w.Result.Err
-		}
-		if err != nil {
+		if err := cmp.Or(err, w.Result.Err); err != nil {
 			return w, err
 		}
 		if revised {

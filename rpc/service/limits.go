@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"time"
 
 	"tidemark"
@@ -89,27 +90,21 @@ func DefaultLimits() Limits {
 // withDefaults fills the zero fields.
 func (l Limits) withDefaults() Limits {
 	d := DefaultLimits()
-	setDefault(&l.MaxCalls, d.MaxCalls)
-	setDefault(&l.MaxStreams, d.MaxStreams)
-	setDefault(&l.MaxBytes, d.MaxBytes)
-	setDefault(&l.MaxProposals, d.MaxProposals)
-	setDefault(&l.MaxReadIndexes, d.MaxReadIndexes)
-	setDefault(&l.StreamItems, d.StreamItems)
-	setDefault(&l.StreamBytes, d.StreamBytes)
-	setDefault(&l.StreamPatience, d.StreamPatience)
-	setDefault(&l.MaxTailSubscriptions, d.MaxTailSubscriptions)
-	setDefault(&l.TailHeartbeat, d.TailHeartbeat)
-	setDefault(&l.BackupPatience, d.BackupPatience)
-	setDefault(&l.CallTimeout, d.CallTimeout)
-	setDefault(&l.LeaderWait, d.LeaderWait)
-	setDefault(&l.SessionWait, d.SessionWait)
+	l.MaxCalls = cmp.Or(l.MaxCalls, d.MaxCalls)
+	l.MaxStreams = cmp.Or(l.MaxStreams, d.MaxStreams)
+	l.MaxBytes = cmp.Or(l.MaxBytes, d.MaxBytes)
+	l.MaxProposals = cmp.Or(l.MaxProposals, d.MaxProposals)
+	l.MaxReadIndexes = cmp.Or(l.MaxReadIndexes, d.MaxReadIndexes)
+	l.StreamItems = cmp.Or(l.StreamItems, d.StreamItems)
+	l.StreamBytes = cmp.Or(l.StreamBytes, d.StreamBytes)
+	l.StreamPatience = cmp.Or(l.StreamPatience, d.StreamPatience)
+	l.MaxTailSubscriptions = cmp.Or(l.MaxTailSubscriptions, d.MaxTailSubscriptions)
+	l.TailHeartbeat = cmp.Or(l.TailHeartbeat, d.TailHeartbeat)
+	l.BackupPatience = cmp.Or(l.BackupPatience, d.BackupPatience)
+	l.CallTimeout = cmp.Or(l.CallTimeout, d.CallTimeout)
+	l.LeaderWait = cmp.Or(l.LeaderWait, d.LeaderWait)
+	l.SessionWait = cmp.Or(l.SessionWait, d.SessionWait)
 	return l
-}
-
-func setDefault[T int | int64 | time.Duration](field *T, value T) {
-	if *field == 0 {
-		*field = value
-	}
 }
 
 const (
@@ -139,6 +134,20 @@ func inboxBytes(e *tidemark.InboxEntry) int { return 24 + len(e.Inbox) }
 // request, which take more memory than their encoding.
 func AtMost(field string, n, limit int, unit string) error {
 	return check.AtMost(field, n, limit, unit)
+}
+
+// validName is an id of a timeline, a reader or a principal.
+type validName interface {
+	~string
+	Validate(field string) error
+}
+
+// validateIfGiven validates a name that may be empty.
+func validateIfGiven[N validName](field string, n N) error {
+	if n == "" {
+		return nil
+	}
+	return n.Validate(field)
 }
 
 // setLimit sets 0 to the default, and refuses more than the most.

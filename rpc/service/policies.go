@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -35,10 +36,7 @@ func (s *Service) SetPolicy(ctx context.Context, p tidemark.Policy) (w Written[f
 		}
 		w, err := proposeAct[fsm.SetPolicyResult](ctx, s.trail, fsm.SetPolicy{Policy: p}.Encode(), "policy.set",
 			describePolicy(&p))
-		if err == nil {
-			err = w.Result.Err
-		}
-		return w, err
+		return w, cmp.Or(err, w.Result.Err)
 	})
 }
 

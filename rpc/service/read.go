@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"tidemark"
@@ -213,10 +214,7 @@ func (s *Service) Get(ctx context.Context, r *GetRequest) (m Message, err error)
 	} else {
 		err = check.SeqID("seq_id", r.SeqID)
 	}
-	if err == nil && r.Reader != "" {
-		err = r.Reader.Validate("reader")
-	}
-	if err != nil {
+	if err := cmp.Or(err, validateIfGiven("reader", r.Reader)); err != nil {
 		return m, err
 	}
 	p, age, err := s.guard.awaitAllowed(ctx, &r.Consistency, sees(r.Timeline, r.Reader, r.WithoutContent))

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 
 	"tidemark"
@@ -29,10 +30,8 @@ func (s *Service) SetRecipients(
 		return w, err
 	}
 	return onLeader(ctx, s.leader, func(ctx context.Context) (w Written[fsm.SetRecipientsResult], err error) {
-		if w, err = propose[fsm.SetRecipientsResult](ctx, s.proposer, command.Encode()); err == nil {
-			err = w.Result.Err
-		}
-		return w, err
+		w, err = propose[fsm.SetRecipientsResult](ctx, s.proposer, command.Encode())
+		return w, cmp.Or(err, w.Result.Err)
 	})
 }
 

@@ -134,10 +134,8 @@ const defaultListedSessions = 100
 
 // AdmitSessions admits a list of sessions.
 func (s *Service) AdmitSessions(ctx context.Context, r *SessionsRequest) error {
-	if r.User != "" {
-		if err := r.User.Validate("user"); err != nil {
-			return err
-		}
+	if err := validateIfGiven("user", r.User); err != nil {
+		return err
 	}
 	if err := AtMost("timelines", len(r.Timelines), tidemark.MaxSignalTimelines, "timelines"); err != nil {
 		return err

@@ -258,10 +258,8 @@ func (r *SyncRequest) name() string { return "sync of reader " + string(r.Reader
 
 // validate returns the acknowledgements that break a rule, if the others are to be done.
 func (r *SyncRequest) validate() (failed []*tidemark.TimelineError, err error) {
-	if r.Reader != "" {
-		if err := r.Reader.Validate("reader"); err != nil {
-			return nil, err
-		}
+	if err := validateIfGiven("reader", r.Reader); err != nil {
+		return nil, err
 	}
 	if err := setLimit("max_bytes", &r.MaxBytes, defaultPageBytes, tidemark.MaxPageBytes, "bytes"); err != nil {
 		return nil, err

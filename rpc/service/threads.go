@@ -65,10 +65,8 @@ func (r *ThreadsRequest) validate(name string) (*query.ThreadPlace, error) {
 	if r.All && r.Timeline == "" {
 		return nil, tidemark.Invalid("all", "goes with timeline only")
 	}
-	if r.Timeline != "" {
-		if err := r.Timeline.Validate("timeline"); err != nil {
-			return nil, err
-		}
+	if err := validateIfGiven("timeline", r.Timeline); err != nil {
+		return nil, err
 	}
 	if err := setLimit("page_size", &r.PageSize, defaultThreadPage, tidemark.MaxThreadPage, "threads"); err != nil {
 		return nil, err

@@ -73,10 +73,8 @@ func (r *ListTimelinesRequest) name() string {
 // ListTimelines returns one page of the timelines that the caller may read.
 // A page has fewer than PageSize if their attributes are large.
 func (s *Service) ListTimelines(ctx context.Context, r *ListTimelinesRequest) (list TimelineList, err error) {
-	if r.Prefix != "" {
-		if err := tidemark.TimelineID(r.Prefix).Validate("prefix"); err != nil {
-			return list, err
-		}
+	if err := validateIfGiven("prefix", tidemark.TimelineID(r.Prefix)); err != nil {
+		return list, err
 	}
 	if r.CountOnly && r.PageToken != "" {
 		return list, tidemark.Invalid("page_token", "must be empty with count_only, which has one page")

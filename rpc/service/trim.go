@@ -47,10 +47,8 @@ func (s *Service) Trim(ctx context.Context, r *TrimRequest) (w Written[fsm.TrimR
 			}
 		}
 		detail := fmt.Sprintf("%s before SeqId %d", r.Timeline, command.First)
-		if w, err = proposeAct[fsm.TrimResult](ctx, s.trail, command.Encode(), "trim", detail); err == nil {
-			err = w.Result.Err
-		}
-		if err == nil {
+		w, err = proposeAct[fsm.TrimResult](ctx, s.trail, command.Encode(), "trim", detail)
+		if err = cmp.Or(err, w.Result.Err); err == nil {
 			s.trimmer.countMessages(&w.Result.Head)
 		}
 		return w, err
