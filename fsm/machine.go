@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"log/slog"
 	"os"
 	"sync/atomic"
 
-	"tidemark"
 	"tidemark/internal/failstop/ending"
 	"tidemark/internal/failstop/progress"
 	"tidemark/internal/raftlog"
@@ -25,10 +23,6 @@ type Options struct {
 	// continued would differ from the others. The error names the entry and says what to do. Nil
 	// writes it to Logger and to standard error, and exits with status 1.
 	Fatal func(error)
-	// Changed, if not nil, is called after each commit, when its effect is visible, with the
-	// timelines whose heads changed. It is called with nil after a snapshot replaced the state. The
-	// applying goroutine waits for it, so it must be quick, and it must not call the machine.
-	Changed func(iter.Seq[tidemark.TimelineID])
 }
 
 // Machine applies committed entries to a store. It is the only writer of the store. All methods are
@@ -37,7 +31,6 @@ type Machine struct {
 	store   *pebblestore.Store
 	logger  *slog.Logger
 	fatal   func(error)
-	changed func(iter.Seq[tidemark.TimelineID])
 	waiters waiters
 
 	// writing is held while the store is written or replaced.
@@ -65,15 +58,12 @@ type scratch struct {
 
 // New returns a machine that continues from the store's applied index.
 func New(store *pebblestore.Store, o Options) *Machine {
-	m := &Machine{store: store, logger: o.Logger, fatal: o.Fatal, changed: o.Changed, batchBytes: maxBatchBytes}
+	m := &Machine{store: store, logger: o.Logger, fatal: o.Fatal, batchBytes: maxBatchBytes}
 	if m.logger == nil {
 		m.logger = slog.New(slog.DiscardHandler)
 	}
 	if m.fatal == nil {
 		m.fatal = m.exit
-	}
-	if m.changed == nil {
-		m.changed = func(iter.Seq[tidemark.TimelineID]) {}
 	}
 	m.waiters.publish(store.Applied().Index)
 	return m

@@ -56,6 +56,5 @@ func (m *Machine) InstallSnapshot(w raftlog.SnapshotWriter) error {
 		return fmt.Errorf("fsm: install snapshot: %w", err)
 	}
 	m.waiters.publish(m.store.Applied().Index)
-	m.changed(nil)
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"iter"
 	"sync/atomic"
 
 	"tidemark"
@@ -14,8 +13,7 @@ import (
 )
 
 // Batch collects writes that become visible together, with the applied record that they lead to. It is
-// the only way to write. Its reads see its own writes. It keeps no memory of its caller's after Commit,
-// except the names that Timelines returns.
+// the only way to write. Its reads see its own writes. It keeps no memory of its caller's after Commit.
 //
 // A batch ends by Commit or Discard; until then no other one may begin. The first error of a write is
 // returned by Commit. A read that needs the content of a run returns a *query.ArchivedError, and the batch goes on.
@@ -190,18 +188,6 @@ func (b *Batch) SetActor(actor tidemark.Principal) { b.entry.actor = actor }
 func (b *stage) fail(err error) {
 	if b.err == nil {
 		b.err = err
-	}
-}
-
-// Timelines returns the timelines whose heads the batch has changed. It may be called until the next
-// batch begins.
-func (b *Batch) Timelines() iter.Seq[tidemark.TimelineID] {
-	return func(yield func(tidemark.TimelineID) bool) {
-		for i := range b.heads {
-			if !yield(b.heads[i].timeline) {
-				return
-			}
-		}
 	}
 }
 

@@ -2,13 +2,13 @@ package rpc_test
 
 import (
 	"errors"
-	"slices"
 	"testing"
 	"time"
 
 	"tidemark"
 	"tidemark/client"
 	"tidemark/internal/auth/signin"
+	"tidemark/internal/query"
 	"tidemark/rpc"
 	"tidemark/rpc/service"
 	"tidemark/testbed/bubble"
@@ -59,7 +59,7 @@ func testATailSendsChangesOfAccessBeforeLaterMessages(t *testing.T) {
 
 	c.grant(tidemark.Grant{Subject: "bob", Verbs: tidemark.VerbTail, Deny: true})
 	c.append("conv/1", "alice")
-	tails.Changed(slices.Values([]tidemark.TimelineID{"conv/1"}))
+	tails.Committed(&query.Commit{Timelines: []query.Growth{{Timeline: "conv/1", Last: 1}}})
 	for _, want := range []tidemark.TimelineID{tidemark.AuditTrail, "conv/1"} {
 		if event := must(tail.Next(ctx))(t); len(event.Messages) == 0 || event.Subscription.Timeline != want {
 			t.Fatalf("got %+v of %s, want messages of %s", event, event.Subscription.Timeline, want)

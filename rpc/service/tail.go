@@ -16,8 +16,7 @@ import (
 )
 
 type (
-	// Tails wakes the subscriptions of all Tail streams of a node. Pass it to the store's WatchCommits, or else have
-	// the state machine call its method Changed, after which live messages are read from the store.
+	// Tails wakes the subscriptions of all Tail streams of a node. Pass it to the store's WatchCommits.
 	Tails = tail.Tails
 	// TailClient is the client's end of a Tail.
 	TailClient = tail.TailClient

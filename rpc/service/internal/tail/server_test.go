@@ -38,8 +38,9 @@ type bench struct {
 	committed   atomic.Uint64
 	permissions atomic.Pointer[access.Permissions]
 	sent        int
-	// model hears only names, so its subscriptions read the store.
+	// model hears of no commit. Its subscriptions read the store when their head differs from that in heads.
 	model *Tails
+	heads map[tidemark.TimelineID]tidemark.Head
 	// reads counts the pages that were read from the store.
 	reads     atomic.Int64
 	withholds atomic.Bool
@@ -52,8 +53,8 @@ func onBench(t *testing.T, test func(*testing.T, *bench)) {
 		b := &bench{t: t, store: storetest.Open(t, nil)}
 		tails := NewTails()
 		b.store.WatchCommits(tails)
-		b.model = NewTails()
-		b.Machine = fsm.New(b.store, fsm.Options{Changed: b.model.Changed})
+		b.model, b.heads = NewTails(), map[tidemark.TimelineID]tidemark.Head{}
+		b.Machine = fsm.New(b.store, fsm.Options{})
 		b.permissions.Store(access.Unrestricted)
 		b.server = &Server{
 			Tails: tails, Node: b, Store: b.store, Guard: b, Admission: b,
@@ -111,6 +112,17 @@ func (b *bench) apply(commands ...[]byte) {
 		Index: b.Applied().Index + 1, Term: 1, Kind: raftlog.EntryCommands,
 		Data: fsm.AppendEntry(nil, time.Now(), commands),
 	}})
+	b.model.topicsMu.Lock()
+	defer b.model.topicsMu.Unlock()
+	for id, topic := range b.model.topics {
+		if head, _ := b.store.Head(id); head != b.heads[id] {
+			b.heads[id] = head
+			for _, s := range topic.subscriptions {
+				s.stream.enqueue(s)
+				signal(s.stream.wake)
+			}
+		}
+	}
 }
 
 func (b *bench) append(timeline tidemark.TimelineID, messages int) {

@@ -1,7 +1,6 @@
 package tail
 
 import (
-	"iter"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -11,10 +10,10 @@ import (
 )
 
 // Tails wakes the subscriptions of all Tail streams of a node when their timelines
-// change. It hears of that as the watcher of the store's commits, or else by Changed,
-// after which each subscription reads the store. All methods are safe for concurrent use.
+// change. It hears of that as the watcher of the store's commits.
+// All methods are safe for concurrent use.
 //
-// Whoever applies only leaves the commit or the names behind; a goroutine of its own
+// Whoever applies only leaves the commit behind; a goroutine of its own
 // finds who waits for them. So a timeline with 100,000 subscriptions holds up no append.
 //
 // Nothing is missed: a subscription is entered before its timeline is read for the first
@@ -26,7 +25,6 @@ type Tails struct {
 
 	// mu guards what was told and not passed on yet. all stands for every timeline.
 	mu      sync.Mutex
-	changed []tidemark.TimelineID
 	all     bool
 	told    chan struct{}
 	commits []*query.Commit
@@ -48,36 +46,9 @@ type topic struct {
 	subscriptions []*subscription
 }
 
-// maxChanged bounds the names that wait to be passed on; beyond it, all subscriptions
-// are woken, and find out for themselves.
-const maxChanged = 1 << 16
-
 // NewTails returns one that nobody waits on.
 func NewTails() *Tails {
 	return &Tails{told: make(chan struct{}, 1), topics: make(map[tidemark.TimelineID]*topic)}
-}
-
-// Changed says that the timelines have got messages, which are visible; nil says so of all
-// timelines. It does not wait for anybody.
-func (t *Tails) Changed(timelines iter.Seq[tidemark.TimelineID]) {
-	if t.subscriptions.Load() == 0 {
-		return
-	}
-	t.mu.Lock()
-	if timelines == nil {
-		t.all = true
-	}
-	if !t.all {
-		for timeline := range timelines {
-			t.changed = append(t.changed, timeline)
-		}
-		t.all = len(t.changed) > maxChanged
-	}
-	if t.all {
-		t.changed = t.changed[:0]
-	}
-	t.mu.Unlock()
-	signal(t.told)
 }
 
 // Follows implements query.CommitWatcher.
@@ -100,7 +71,6 @@ func (t *Tails) Committed(c *query.Commit) {
 
 // run passes on what was told until stop is closed.
 func (t *Tails) run(stop <-chan struct{}) {
-	var changed []tidemark.TimelineID
 	var commits []*query.Commit
 	for {
 		select {
@@ -110,29 +80,22 @@ func (t *Tails) run(stop <-chan struct{}) {
 		}
 		var all bool
 		t.mu.Lock()
-		changed, t.changed = t.changed, changed[:0]
 		commits, t.commits, t.bytes = t.commits, commits[:0], 0
 		all, t.all = t.all, false
 		t.mu.Unlock()
-		t.wake(commits, changed, all)
+		t.wake(commits, all)
 		clear(commits)
-		clear(changed)
 	}
 }
 
 // wake queues the subscriptions of the timelines, and then wakes their streams. Each stream thus
 // finds all that was committed together, and sends it in one response.
-func (t *Tails) wake(commits []*query.Commit, changed []tidemark.TimelineID, all bool) {
+func (t *Tails) wake(commits []*query.Commit, all bool) {
 	t.topicsMu.Lock()
 	defer t.topicsMu.Unlock()
 	streams := t.streams[:0]
 	if all {
 		for _, topic := range t.topics {
-			streams = topic.enqueue(streams)
-		}
-	}
-	for _, timeline := range changed {
-		if topic := t.topics[timeline]; topic != nil {
 			streams = topic.enqueue(streams)
 		}
 	}

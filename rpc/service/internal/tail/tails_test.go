@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/internal/query"
 )
 
 func newSubscription(stream *tailStream, tag uint64) *subscription {
@@ -17,7 +18,10 @@ func newSubscription(stream *tailStream, tag uint64) *subscription {
 func (t *tailStream) taken() (tags []uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	round := &t.rounds[NormalPriority]
+	round.begin(&t.queue)
 	for s := t.queue.pop(); s != nil; s = t.queue.pop() {
+		round.take(s)
 		s.queued = false
 		tags = append(tags, s.tag)
 	}
@@ -34,18 +38,26 @@ func newQuietStream() *tailStream {
 // pass does what run does with what was told.
 func (t *Tails) pass() {
 	t.mu.Lock()
-	changed, all := t.changed, t.all
-	t.changed, t.all = nil, false
+	commits, all := t.commits, t.all
+	t.commits, t.bytes, t.all = nil, 0, false
 	t.mu.Unlock()
-	t.wake(nil, changed, all)
+	t.wake(commits, all)
+}
+
+// commitOf returns a commit that has changed the timelines.
+func commitOf(names ...tidemark.TimelineID) *query.Commit {
+	c := &query.Commit{Bytes: 1 << 10}
+	for _, name := range names {
+		c.Timelines = append(c.Timelines, query.Growth{Timeline: name, Last: 1})
+	}
+	return c
 }
 
 func TestTailsWakeWhoWaits(t *testing.T) {
 	t.Parallel()
 	tails, stream := NewTails(), newQuietStream()
-	tails.Changed(slices.Values([]tidemark.TimelineID{"a"}))
-	if len(tails.changed) > 0 {
-		t.Error("names are kept although nobody waits")
+	if tails.Follows("a") {
+		t.Error("commits are wanted although nobody waits")
 	}
 	subscriptions := make([]*subscription, 4)
 	for i, timeline := range []tidemark.TimelineID{"a", "a", "b", "a"} {
@@ -53,7 +65,7 @@ func TestTailsWakeWhoWaits(t *testing.T) {
 		tails.enter(subscriptions[i], timeline, 100)
 	}
 	woken := func(names ...tidemark.TimelineID) string {
-		tails.Changed(slices.Values(names))
+		tails.Committed(commitOf(names...))
 		tails.pass()
 		return fmt.Sprint(stream.taken())
 	}
@@ -90,7 +102,7 @@ func TestTailsWakeOnce(t *testing.T) {
 		}
 	}()
 	for range commits {
-		tails.Changed(slices.Values(names))
+		tails.Committed(commitOf(names...))
 		go tails.pass()
 		if n := <-woken; n != subscriptions {
 			t.Fatalf("the stream woke when %d of %d subscriptions were in its queue", n, subscriptions)
@@ -98,28 +110,28 @@ func TestTailsWakeOnce(t *testing.T) {
 	}
 }
 
-// Names beyond a bound, and a state that was replaced, wake everybody.
+// Commits beyond a bound, and a state that was replaced, wake everybody.
 func TestTailsWakeAll(t *testing.T) {
 	t.Parallel()
 	tails, stream := NewTails(), newQuietStream()
 	for i := range uint64(3) {
 		tails.enter(newSubscription(stream, i), tidemark.TimelineID(fmt.Sprint(i)), 100)
 	}
-	tails.Changed(nil)
-	tails.Changed(slices.Values([]tidemark.TimelineID{"1"}))
+	tails.Committed(nil)
+	tails.Committed(commitOf("1"))
 	tails.pass()
 	if got := fmt.Sprint(stream.taken()); got != "[0 1 2]" {
 		t.Errorf("a state that was replaced woke %v", got)
 	}
-	for range maxChanged + 1 {
-		tails.Changed(slices.Values([]tidemark.TimelineID{"other"}))
+	for range 2 * maxKeptBytes >> 10 {
+		tails.Committed(commitOf("other"))
 	}
-	if len(tails.changed) > 0 {
-		t.Errorf("%d names are kept", len(tails.changed))
+	if tails.bytes > maxKeptBytes+1<<10 {
+		t.Errorf("%d bytes are kept", tails.bytes)
 	}
 	tails.pass()
 	if got := fmt.Sprint(stream.taken()); got != "[0 1 2]" {
-		t.Errorf("too many names woke %v", got)
+		t.Errorf("too many commits woke %v", got)
 	}
 }
 
