@@ -22,6 +22,7 @@ import (
 	"tidemark/raftnode"
 	"tidemark/rpc"
 	"tidemark/rpc/service"
+	"tidemark/rpc/service/tail"
 )
 
 // Parts are the open parts of a node. Each depends on those before it.
@@ -36,7 +37,7 @@ type Parts struct {
 	API       API
 
 	listener net.Listener
-	tails    *service.Tails
+	tails    *tail.Tails
 	eraser   *eraser
 	jobs     leaderJobs
 	// stopKeeper ends housekeeping, and keeperEnded is closed when it has ended; nil before it has begun.
@@ -62,7 +63,7 @@ func (n *Node) open() (p *Parts, err error) {
 	if p.Store, err = pebblestore.Open(n.cfg.StoreDir, n.storeOptions()); err != nil {
 		return p, err
 	}
-	p.tails = service.NewTails()
+	p.tails = tail.NewTails()
 	p.Store.WatchCommits(p.tails)
 	p.Machine = fsm.New(p.Store, fsm.Options{Logger: n.logger.With("floor", "fsm"), Fatal: n.cfg.Fatal})
 	raft := n.RaftConfig(p)

@@ -14,6 +14,7 @@ import (
 	"tidemark"
 	"tidemark/internal/api/requests"
 	"tidemark/rpc/service"
+	"tidemark/rpc/service/tail"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/bubble"
 )
@@ -88,7 +89,7 @@ func TestStandingQueuesAreShed(t *testing.T) {
 func TestDrainSpreadsTheEndsOfTails(t *testing.T) { bubble.Run(t, testDrainSpreadsTheEndsOfTails) }
 func testDrainSpreadsTheEndsOfTails(t *testing.T) {
 	const tails, within = 10, 400 * time.Millisecond
-	d := open(t, newNetwork(), leadingNode(), func(o *Options) { o.Tails = service.NewTails() })
+	d := open(t, newNetwork(), leadingNode(), func(o *Options) { o.Tails = tail.NewTails() })
 	ended := make(chan time.Time, tails)
 	for range tails {
 		tail, err := d.timelines.Tail(testContext(t))

@@ -9,7 +9,7 @@ import (
 	"tidemark"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/query"
-	"tidemark/rpc/service"
+	"tidemark/rpc/service/tail"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -44,12 +44,12 @@ type tailBatch struct {
 	open []byte
 }
 
-// AddEvent implements service.TailResponse.
-func (b *tailBatch) AddEvent(event service.TailEvent) {
+// AddEvent implements tail.TailResponse.
+func (b *tailBatch) AddEvent(event tail.TailEvent) {
 	b.Events = append(b.Events, toTailEvent(event))
 }
 
-// AddPage implements service.TailResponse.
+// AddPage implements tail.TailResponse.
 func (b *tailBatch) AddPage(tag uint64, page *query.Page) error {
 	if err := b.encodeEvents(); err != nil {
 		return err

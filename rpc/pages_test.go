@@ -9,7 +9,7 @@ import (
 	"tidemark"
 	"tidemark/internal/api/wire"
 	"tidemark/internal/query"
-	"tidemark/rpc/service"
+	"tidemark/rpc/service/tail"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -64,7 +64,7 @@ func TestTailOnTheWire(t *testing.T) {
 				Tag: tag, Event: &tidemarkv1.TailEvent_CaughtUp{CaughtUp: &tidemarkv1.TailCaughtUp{LastSeqId: 3}},
 			}
 			if rng.IntN(2) == 0 {
-				batch.AddEvent(service.TailEvent{Tag: tag, Kind: service.TailCaughtUp, SeqID: 3})
+				batch.AddEvent(tail.TailEvent{Tag: tag, Kind: tail.TailCaughtUp, SeqID: 3})
 				want.Events = append(want.Events, event)
 				continue
 			}

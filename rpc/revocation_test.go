@@ -10,7 +10,7 @@ import (
 	"tidemark/internal/auth/signin"
 	"tidemark/internal/query"
 	"tidemark/rpc"
-	"tidemark/rpc/service"
+	servicetail "tidemark/rpc/service/tail"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/rpctest"
 )
@@ -45,7 +45,7 @@ func TestATailSendsChangesOfAccessBeforeLaterMessages(t *testing.T) {
 }
 
 func testATailSendsChangesOfAccessBeforeLaterMessages(t *testing.T) {
-	tails := service.NewTails()
+	tails := servicetail.NewTails()
 	options := rpctest.Options{Secure: true, Server: func(_ string, o *rpc.Options) { o.Tails = tails }}
 	c, ctx := &secureCluster{Cluster: rpctest.Start(t, 1, options), t: t}, within(t)
 	must(c.Certificates.FirstKey(ctx, c.Addresses(), network(t)))(t)

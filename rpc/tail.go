@@ -10,6 +10,7 @@ import (
 	"tidemark/internal/api/wire"
 	"tidemark/internal/overload/busiest"
 	"tidemark/rpc/service"
+	"tidemark/rpc/service/tail"
 	"tidemark/rpc/tidemarkv1"
 )
 
@@ -25,7 +26,7 @@ func (s *Server) Tail(stream tailServer) error {
 	return s.service.Tail(withAccepted(stream.Context()), tailClient{s.service, stream, shares})
 }
 
-// tailClient is the service.TailClient of a gRPC stream.
+// tailClient is the tail.TailClient of a gRPC stream.
 type tailClient struct {
 	service *service.Service
 	stream  tailServer
@@ -33,8 +34,8 @@ type tailClient struct {
 	shares bool
 }
 
-// Receive implements service.TailClient.
-func (c tailClient) Receive() (r service.TailRequest, err error) {
+// Receive implements tail.TailClient.
+func (c tailClient) Receive() (r tail.TailRequest, err error) {
 	req, err := c.stream.Recv()
 	if err == nil {
 		err = refuseUnknownFields(req)
@@ -46,9 +47,9 @@ func (c tailClient) Receive() (r service.TailRequest, err error) {
 		return r, err
 	}
 	c.service.CountLoad(c.stream.Context(), busiest.Call{Read: appendEach(nil, req.GetSubscribe())})
-	r = service.TailRequest{
+	r = tail.TailRequest{
 		Unsubscribe: req.GetUnsubscribe(), Credit: req.GetCredit(), Patient: c.shares,
-		Subscribe: make([]service.TailSubscription, len(req.GetSubscribe())),
+		Subscribe: make([]tail.TailSubscription, len(req.GetSubscribe())),
 	}
 	for i, item := range req.GetSubscribe() {
 		r.Subscribe[i] = parseTailSubscription(item)
@@ -56,15 +57,15 @@ func (c tailClient) Receive() (r service.TailRequest, err error) {
 	return r, nil
 }
 
-var priorityOf = map[tidemarkv1.TailPriority]service.Priority{
-	tidemarkv1.TailPriority_TAIL_PRIORITY_UNSPECIFIED: service.NormalPriority,
-	tidemarkv1.TailPriority_TAIL_PRIORITY_NORMAL:      service.NormalPriority,
-	tidemarkv1.TailPriority_TAIL_PRIORITY_HIGH:        service.HighPriority,
-	tidemarkv1.TailPriority_TAIL_PRIORITY_LOW:         service.LowPriority,
+var priorityOf = map[tidemarkv1.TailPriority]tail.Priority{
+	tidemarkv1.TailPriority_TAIL_PRIORITY_UNSPECIFIED: tail.NormalPriority,
+	tidemarkv1.TailPriority_TAIL_PRIORITY_NORMAL:      tail.NormalPriority,
+	tidemarkv1.TailPriority_TAIL_PRIORITY_HIGH:        tail.HighPriority,
+	tidemarkv1.TailPriority_TAIL_PRIORITY_LOW:         tail.LowPriority,
 }
 
-func parseTailSubscription(item *tidemarkv1.TailSubscription) service.TailSubscription {
-	s := service.TailSubscription{
+func parseTailSubscription(item *tidemarkv1.TailSubscription) tail.TailSubscription {
+	s := tail.TailSubscription{
 		Tag: item.GetTag(), Timeline: tidemark.TimelineID(item.GetTimeline()), NotifyOnly: item.GetNotifyOnly(),
 		Reader: tidemark.ReaderID(item.GetReader()),
 	}
@@ -85,16 +86,16 @@ func parseTailSubscription(item *tidemarkv1.TailSubscription) service.TailSubscr
 	return s
 }
 
-// NewResponse implements service.TailClient.
-func (c tailClient) NewResponse() service.TailResponse {
+// NewResponse implements tail.TailClient.
+func (c tailClient) NewResponse() tail.TailResponse {
 	if c.shares {
 		return &sharingBatch{}
 	}
 	return &tailBatch{}
 }
 
-// Send implements service.TailClient.
-func (c tailClient) Send(response service.TailResponse, status service.TailStatus) error {
+// Send implements tail.TailClient.
+func (c tailClient) Send(response tail.TailResponse, status tail.TailStatus) error {
 	batch, plain := response.(*tailBatch)
 	if !plain {
 		batch = &response.(*sharingBatch).tailBatch
@@ -106,18 +107,18 @@ func (c tailClient) Send(response service.TailResponse, status service.TailStatu
 	return c.stream.SendMsg(batch)
 }
 
-func toTailEvent(e service.TailEvent) *tidemarkv1.TailEvent {
+func toTailEvent(e tail.TailEvent) *tidemarkv1.TailEvent {
 	event, seq := &tidemarkv1.TailEvent{Tag: e.Tag}, uint64(e.SeqID)
 	switch e.Kind {
-	case service.TailTrimmed:
+	case tail.TailTrimmed:
 		event.Event = &tidemarkv1.TailEvent_Trimmed{Trimmed: &tidemarkv1.TailTrimmed{FirstSeqId: seq}}
-	case service.TailNotice:
+	case tail.TailNotice:
 		event.Event = &tidemarkv1.TailEvent_Notice{Notice: &tidemarkv1.TailNotice{LastSeqId: seq}}
-	case service.TailCaughtUp:
+	case tail.TailCaughtUp:
 		event.Event = &tidemarkv1.TailEvent_CaughtUp{CaughtUp: &tidemarkv1.TailCaughtUp{LastSeqId: seq}}
-	case service.TailUnsubscribed:
+	case tail.TailUnsubscribed:
 		event.Event = &tidemarkv1.TailEvent_Unsubscribed{Unsubscribed: &tidemarkv1.TailUnsubscribed{}}
-	case service.TailFailed:
+	case tail.TailFailed:
 		event.Event = &tidemarkv1.TailEvent_Error{Error: toItem(e.Err)}
 	}
 	return event

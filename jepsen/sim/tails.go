@@ -11,7 +11,7 @@ import (
 	"tidemark"
 	"tidemark/internal/query"
 	"tidemark/jepsen/history"
-	"tidemark/rpc/service"
+	"tidemark/rpc/service/tail"
 )
 
 const (
@@ -108,7 +108,7 @@ func (t *tailer) finish(p *instance) {
 	}
 }
 
-// tailStream is the service.TailClient of one stream. The tags are indexes of the timelines.
+// tailStream is the tail.TailClient of one stream. The tags are indexes of the timelines.
 type tailStream struct {
 	*tailer
 	ctx     context.Context
@@ -117,8 +117,8 @@ type tailStream struct {
 	asked   chan struct{}
 }
 
-// Receive implements service.TailClient: the client asks for everything at once.
-func (s *tailStream) Receive() (r service.TailRequest, err error) {
+// Receive implements tail.TailClient: the client asks for everything at once.
+func (s *tailStream) Receive() (r tail.TailRequest, err error) {
 	select {
 	case s.asked <- struct{}{}:
 	default:
@@ -126,8 +126,8 @@ func (s *tailStream) Receive() (r service.TailRequest, err error) {
 	}
 	for i, timeline := range s.timelines {
 		f := s.followed[i]
-		subscription := service.TailSubscription{
-			Tag: uint64(i), Timeline: timeline, After: f.last, Priority: service.Priority(i % 3),
+		subscription := tail.TailSubscription{
+			Tag: uint64(i), Timeline: timeline, After: f.last, Priority: tail.Priority(i % 3),
 		}
 		if f.last > 0 {
 			subscription.Digests = []query.Point{{SeqID: f.last, Digest: f.digest}}
@@ -150,17 +150,17 @@ type tailPage struct {
 	digest    tidemark.Digest
 }
 
-// NewResponse implements service.TailClient.
-func (s *tailStream) NewResponse() service.TailResponse { return &tailResponse{} }
+// NewResponse implements tail.TailClient.
+func (s *tailStream) NewResponse() tail.TailResponse { return &tailResponse{} }
 
-// AddEvent implements service.TailResponse.
-func (r *tailResponse) AddEvent(e service.TailEvent) {
-	if e.Kind == service.TailFailed {
+// AddEvent implements tail.TailResponse.
+func (r *tailResponse) AddEvent(e tail.TailEvent) {
+	if e.Kind == tail.TailFailed {
 		r.failed = e.Err
 	}
 }
 
-// AddPage implements service.TailResponse.
+// AddPage implements tail.TailResponse.
 func (r *tailResponse) AddPage(tag uint64, page *query.Page) error {
 	shown := tailPage{timeline: int(tag), badDigest: history.FirstBadDigest(page.PreviousDigest, page.Messages)}
 	for i := range page.Messages {
@@ -173,8 +173,8 @@ func (r *tailResponse) AddPage(tag uint64, page *query.Page) error {
 	return nil
 }
 
-// Send implements service.TailClient. What a dead process sends reaches nobody.
-func (s *tailStream) Send(response service.TailResponse, _ service.TailStatus) error {
+// Send implements tail.TailClient. What a dead process sends reaches nobody.
+func (s *tailStream) Send(response tail.TailResponse, _ tail.TailStatus) error {
 	time.Sleep(time.Duration(s.rng.Int64N(int64(clientTransit))))
 	if s.process.isDead() || s.ctx.Err() != nil {
 		return errDown

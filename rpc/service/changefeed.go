@@ -11,7 +11,7 @@ import (
 	"tidemark/housekeeping/archive"
 	"tidemark/internal/auth/access"
 	"tidemark/internal/query"
-	"tidemark/rpc/service/internal/tail"
+	"tidemark/rpc/service/tail"
 )
 
 // ChangesRequest asks for the change feed from a position on.

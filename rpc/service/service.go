@@ -18,7 +18,7 @@ import (
 	"tidemark/internal/overload/busiest"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/cluster"
-	"tidemark/rpc/service/internal/tail"
+	"tidemark/rpc/service/tail"
 )
 
 // Options are what a Service is made of. Node and NodeID are required.
@@ -42,7 +42,7 @@ type Options struct {
 	// Tracer records a span for each call, and for the steps of a write; nil records none.
 	Tracer trace.Tracer
 	// Tails learns from the state machine what it applies; nil refuses Tail.
-	Tails *Tails
+	Tails *tail.Tails
 	// OpenSnapshot opens a consistent copy of the state for Backup; nil refuses full backups.
 	OpenSnapshot func() (raftlog.SnapshotReader, error)
 	// Full returns an error that wraps tidemark.ErrDiskFull while the disk is nearly full. This

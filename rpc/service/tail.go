@@ -12,56 +12,12 @@ import (
 	"tidemark/internal/auth/access"
 	"tidemark/internal/overload"
 	"tidemark/internal/query"
-	"tidemark/rpc/service/internal/tail"
+	"tidemark/rpc/service/tail"
 )
-
-type (
-	// Tails wakes the subscriptions of all Tail streams of a node. Pass it to the store's WatchCommits.
-	Tails = tail.Tails
-	// TailClient is the client's end of a Tail.
-	TailClient = tail.TailClient
-	// TailResponse is a response in the making.
-	TailResponse = tail.TailResponse
-	// TailStatus is what each response says of the node.
-	TailStatus = tail.TailStatus
-	// TailRequest changes what a Tail follows.
-	TailRequest = tail.TailRequest
-	// TailSubscription asks for the entries of one timeline.
-	TailSubscription = tail.TailSubscription
-	// TailEvent is an event without messages.
-	TailEvent = tail.TailEvent
-	// TailEventKind says what happened to a subscription.
-	TailEventKind = tail.TailEventKind
-	// Priority says how many turns a subscription gets when others of the stream have something to send.
-	Priority = tail.Priority
-)
-
-const (
-	// TailTrimmed says that entries before SeqID are gone: trimmed before they were sent, or deleted.
-	TailTrimmed = tail.TailTrimmed
-	// TailNotice says that the timeline has entries up to SeqID, which are not sent.
-	TailNotice = tail.TailNotice
-	// TailCaughtUp says that the client has everything up to SeqID, the last entry.
-	TailCaughtUp = tail.TailCaughtUp
-	// TailUnsubscribed is the last event of a subscription that the client ended.
-	TailUnsubscribed = tail.TailUnsubscribed
-	// TailFailed says why a request failed, or why the subscription ended.
-	TailFailed = tail.TailFailed
-)
-
-// The priorities. The zero value is the usual one.
-const (
-	NormalPriority = tail.NormalPriority
-	HighPriority   = tail.HighPriority
-	LowPriority    = tail.LowPriority
-)
-
-// NewTails returns one that nobody waits on.
-func NewTails() *Tails { return tail.NewTails() }
 
 // Tail sends the client new entries of the timelines that it subscribes to, until ctx ends, the
 // service stops, or the client has sent everything and follows nothing.
-func (s *Service) Tail(ctx context.Context, client TailClient) error {
+func (s *Service) Tail(ctx context.Context, client tail.TailClient) error {
 	if s.options.Tails == nil {
 		return errors.New("service: Options.Tails is required for a tail")
 	}
