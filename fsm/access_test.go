@@ -232,7 +232,7 @@ func TestActsAreRecordedWithTheirOutcomes(t *testing.T) {
 		!slices.Equal(got, want) {
 		t.Errorf("got %q, %v", got, err)
 	}
-	if Grows(deletion("1")) || Grows(backup) || !Grows(Act{Command: someImport.Encode()}.Encode()) {
+	if b.grows(deletion("1")) || b.grows(backup) || !b.grows(Act{Command: someImport.Encode()}.Encode()) {
 		t.Error("an act grows as its command does")
 	}
 }

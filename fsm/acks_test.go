@@ -51,7 +51,7 @@ func TestAcksDoWhatSingleAcksDo(t *testing.T) {
 				t.Fatalf("%+v: got %+v, want %+v", all.Acks[i], got, want[i])
 			}
 		}
-		if load.Alone || load.Weight <= cursors || load.Parts != len(all.Acks) || Grows(all.Encode()) {
+		if load.Alone || load.Weight <= cursors || load.Parts != len(all.Acks) || merged.grows(all.Encode()) {
 			t.Fatalf("%d cursors weigh %+v, or count as growth", cursors, load)
 		}
 	}

@@ -174,5 +174,3 @@ func (s scale) blocks(c *UpdateBlocks) (raftlog.Load, error) {
 		Joins: (added + deliveredBytes - 1) / deliveredBytes, Reach: 1, Growth: freesIf(added == 0, raftlog.Adds),
 	}, err
 }
-
-func (noSizes) BlockBytes(tidemark.Principal) (int, error) { return 0, nil }

@@ -18,6 +18,7 @@ import (
 	"tidemark"
 	"tidemark/fsm/fsmpb"
 	"tidemark/internal/query"
+	"tidemark/testbed/crashfs"
 )
 
 func seq(n uint64) *tidemark.SeqID {
@@ -452,18 +453,19 @@ func checkRefused(t *testing.T, name string, err, is error, says string) {
 // A node with a full disk accepts commands that free space, and nothing else.
 func TestGrows(t *testing.T) {
 	t.Parallel()
+	b := newBench(t, crashfs.New())
 	for _, command := range []interface{ Encode() []byte }{
 		Trim{Timeline: "t", First: 2}, DeleteTimeline{Timeline: "t"}, SetPolicy{}, Ack{Reader: "bob"}, DeleteCursors{}, TrimChanges{First: 1}, Tidy{Timeline: "t"},
 		someRemoval,
 	} {
-		if Grows(command.Encode()) {
+		if b.grows(command.Encode()) {
 			t.Errorf("%T is said to add to what is stored", command)
 		}
 	}
 	for _, command := range []interface{ Encode() []byte }{
 		Append{}, AppendBatch{}, Revise{}, SetRecipients{}, UpdateTimeline{}, Import{}, someJoins,
 	} {
-		if !Grows(command.Encode()) {
+		if !b.grows(command.Encode()) {
 			t.Errorf("%T is said to add nothing to what is stored", command)
 		}
 	}

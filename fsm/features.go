@@ -438,14 +438,6 @@ func (t *transition) afterParticipants(p *participantPlan) error { return t.refr
 
 // What the features add to the weights of the database's commands.
 
-// featureSizes is what the features read of the store for that.
-type featureSizes interface {
-	BlockBytes(tidemark.Principal) (int, error)
-	IsQuietReaction(*tidemark.Draft) (bool, error)
-	WasQuietReaction(tidemark.TimelineID, tidemark.SeqID) (bool, error)
-	ThreadReach(id tidemark.TimelineID, revised tidemark.SeqID, roots ...tidemark.SeqID) (query.ThreadReach, error)
-}
-
 // weighAppend adds to the load of an append. all says that the recipient set does not get the message.
 func (s scale) weighAppend(load *raftlog.Load, d *tidemark.Draft) (all bool, err error) {
 	load.Weight += mostAdded(d)

@@ -6,14 +6,6 @@ import (
 	"tidemark/internal/raftlog"
 )
 
-// Grows reports whether an encoded command adds to the stored data. A node with a full disk refuses
-// such a command. An Ack counts as one that does not: it mostly overwrites a cursor, and lets
-// policies trim. Neither do changes of access, removals of participants and the audit trail: a full
-// disk must not delay a revocation.
-//
-// It judges as if the store were empty. Machine.WeighGrowth knows the state.
-func Grows(command []byte) bool { return scale{store: noSizes{}}.load(command).Growth == raftlog.Adds }
-
 // WeighGrowth is Weigh for a node whose disk is nearly full. Weigh takes a command for a trade by its kind, because it
 // runs for each proposal. WeighGrowth also looks up whether the command adds more than it removes.
 func (m *Machine) WeighGrowth(encoded []byte) raftlog.Load {
@@ -73,7 +65,9 @@ func (m *Machine) addsCursor(acks ...Ack) (bool, error) {
 	return false, nil
 }
 
-// growth judges the commands whose weight does not read the store. Those that have no case add to it.
+// growth judges the commands whose weight does not read the store. Those that have no case add to it. An Ack does not:
+// it mostly overwrites a cursor, and lets policies trim. Neither does a change of access: a full disk must not delay a
+// revocation.
 func (s scale) growth(c *command) (raftlog.Growth, error) {
 	switch c.kind {
 	case kindNoop, kindRaiseLevel, kindNameCluster, kindTrimChanges, kindSettle, kindDeleteCursors, kindArchive,
@@ -120,35 +114,3 @@ func (s scale) participantsGrowth(c *SetParticipants, e *query.Extent) raftlog.G
 	}
 	return raftlog.Trades
 }
-
-// sizes is what a scale reads; a *pebblestore.Store is one.
-type sizes interface {
-	featureSizes
-	Extent(id tidemark.TimelineID, first, end tidemark.SeqID, limit int) (query.Extent, error)
-	SettingsOf(tidemark.TimelineID) (tidemark.Conversation, error)
-	CountRecipients(tidemark.TimelineID) (uint64, error)
-	AlwaysFansOut(tidemark.TimelineID) (bool, error)
-	CountRevised(tidemark.TimelineID, tidemark.SeqID) (int, error)
-	Level() uint32
-	TrimGrows(id tidemark.TimelineID, first tidemark.SeqID, limit int) (bool, error)
-	CleanUpGrows(number uint64) (bool, error)
-}
-
-// noSizes are those of an empty store.
-type noSizes struct{}
-
-func (noSizes) Extent(tidemark.TimelineID, tidemark.SeqID, tidemark.SeqID, int) (query.Extent, error) {
-	return query.Extent{}, nil
-}
-
-func (noSizes) SettingsOf(tidemark.TimelineID) (tidemark.Conversation, error) {
-	return tidemark.Conversation{}, nil
-}
-
-func (noSizes) CountRecipients(tidemark.TimelineID) (uint64, error)              { return 0, nil }
-func (noSizes) AlwaysFansOut(tidemark.TimelineID) (bool, error)                  { return false, nil }
-func (noSizes) TrimGrows(tidemark.TimelineID, tidemark.SeqID, int) (bool, error) { return false, nil }
-func (noSizes) CleanUpGrows(uint64) (bool, error)                                { return false, nil }
-
-func (noSizes) CountRevised(tidemark.TimelineID, tidemark.SeqID) (int, error) { return 0, nil }
-func (noSizes) Level() uint32                                                 { return 0 }

@@ -223,3 +223,6 @@ func spellingOf(n int) string {
 	}
 	return id
 }
+
+// grows reports whether a command counts as one that adds to the store.
+func (b *bench) grows(command []byte) bool { return b.machine.Weigh(command).Growth == raftlog.Adds }

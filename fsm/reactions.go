@@ -167,6 +167,3 @@ func (t reacting) judgeLimits(number uint64, d *tidemark.Draft, held heldReactio
 	}
 	return nil
 }
-
-func (noSizes) IsQuietReaction(*tidemark.Draft) (bool, error)                      { return false, nil }
-func (noSizes) WasQuietReaction(tidemark.TimelineID, tidemark.SeqID) (bool, error) { return false, nil }

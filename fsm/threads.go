@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"tidemark"
-	"tidemark/internal/query"
 	"tidemark/internal/raftlog"
 	"tidemark/pebblestore"
 )
@@ -226,8 +225,4 @@ func (s scale) addImportedThreads(load *raftlog.Load, c *Import) error {
 	load.Weight += followerWrites * (r.Followers + min(lateFollowers, r.Most))
 	load.Reach = followerWrites
 	return err
-}
-
-func (noSizes) ThreadReach(tidemark.TimelineID, tidemark.SeqID, ...tidemark.SeqID) (query.ThreadReach, error) {
-	return query.ThreadReach{}, nil
 }

@@ -34,7 +34,7 @@ func (m *Machine) HeaviestEntry() int { return int(m.heaviest.Load()) }
 
 // scale weighs commands. Its unit is that of transition.delivered, and one more for the command itself.
 type scale struct {
-	store sizes
+	store *pebblestore.Store
 	// erasing says that the command is a write of a user's erasure.
 	erasing bool
 }

@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 
-	"tidemark/fsm"
 	"tidemark/internal/raftlog"
 	"tidemark/internal/raftlog/diskguard"
 )
@@ -15,18 +14,7 @@ type savingNode struct {
 }
 
 func newSavingNode(o *Options) savingNode {
-	guard := &diskguard.Guard{Proposer: o.Node, Full: o.Full, Weigh: o.Weigh, AllowsTrades: true}
-	if guard.Weigh == nil {
-		guard.Weigh = weighWithoutState
-	}
-	return savingNode{o.Node, guard}
-}
-
-func weighWithoutState(command []byte) raftlog.Load {
-	if fsm.Grows(command) {
-		return raftlog.Load{Growth: raftlog.Adds}
-	}
-	return raftlog.Load{Growth: raftlog.Trades}
+	return savingNode{o.Node, &diskguard.Guard{Proposer: o.Node, Full: o.Full, Weigh: o.Weigh, AllowsTrades: true}}
 }
 
 // Propose implements raftlog.Proposer.
