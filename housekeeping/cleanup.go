@@ -15,14 +15,6 @@ import (
 	"tidemark/internal/query"
 )
 
-// remainsStore is the part of a wholeStore that lists what deletions have left.
-type remainsStore interface {
-	Remains() (query.Remains, error)
-	RemainsAfter(number uint64) ([]uint64, error)
-	// ReferencesTo returns the entries that inboxes got for those of a run.
-	ReferencesTo(*query.RunContent) ([]query.Reference, error)
-}
-
 const (
 	// maxFailedFetches is the number of rounds in a row that fail to read a dropped run before the leader looks through
 	// all inboxes instead.

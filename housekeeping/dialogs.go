@@ -11,12 +11,6 @@ import (
 	"tidemark/internal/query"
 )
 
-// dialogStore is the part of a wholeStore that has dialogs.
-type dialogStore interface {
-	DialogChores() (query.DialogChores, error)
-	CountEndedMutes(now tidemark.Time, limit int) (int, error)
-}
-
 // muteEnder ends mutes. A user can mute again, so it goes by the cluster clock even while that is in doubt.
 type muteEnder struct{ *Keeper }
 

@@ -13,12 +13,6 @@ import (
 	"tidemark/internal/query"
 )
 
-// expiryStore is the part of a wholeStore that has lifetimes.
-type expiryStore interface {
-	Expiries(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
-	Expired(number uint64, now tidemark.Time) (query.Expired, error)
-}
-
 // expirer trims the entries whose lifetime has ended. It asks no policy. It goes through the queue in passes, and gives
 // a timeline one command in each, so a long history holds up no other. Its work grows with the users' traffic, so it
 // takes no share of the jobs' time.

@@ -14,11 +14,6 @@ import (
 // jobs.Backoff, as after any failure. A job whose items differ sets the refused ones aside, so that the others can
 // free space.
 
-// entryStore is the part of a wholeStore that says whether an entry is archived.
-type entryStore interface {
-	Get(tidemark.TimelineID, tidemark.SeqID) (tidemark.Message, uint64, error)
-}
-
 // guardedNode is a Node that proposes through a guard.
 type guardedNode struct {
 	Node

@@ -1,6 +1,7 @@
 package housekeeping
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -28,16 +29,6 @@ type Node interface {
 // use.
 type Store interface {
 	query.TimelineLister
-	scheduler
-	remainsStore
-	searchStore
-	dialogStore
-	expiryStore
-	timerStore
-	userStore
-	entryStore
-	keptIDStore
-
 	// Policies returns all retention policies, in byte order of their prefixes.
 	Policies() (policies []tidemark.Policy, applied uint64, err error)
 	// TrimPoint says what a policy lets go of a timeline, or returns tidemark.ErrTimelineNotFound.
@@ -55,6 +46,38 @@ type Store interface {
 	ChangesTrimPoint(maxEntries uint64, oldest tidemark.Time) (keep uint64, more bool, err error)
 	// Level returns the feature level of the cluster, as far as this node has applied.
 	Level() uint32
+
+	// TakeTouched returns the timelines that were written to since the last call, and whether these are all.
+	TakeTouched(prefixes []string) (numbers []uint64, complete bool)
+	// NextDue returns when a policy may ask for something of a timeline that nobody writes to.
+	NextDue(tidemark.TimelineID, *tidemark.Policy, tidemark.Time) (number uint64, due tidemark.Time, ok bool, err error)
+	Head(tidemark.TimelineID) (tidemark.Head, error)
+	TimelineOf(number uint64) (tidemark.TimelineID, error)
+
+	// Remains lists what deletions have left.
+	Remains() (query.Remains, error)
+	RemainsAfter(number uint64) ([]uint64, error)
+	// ReferencesTo returns the entries that inboxes got for those of a run.
+	ReferencesTo(*query.RunContent) ([]query.Reference, error)
+	// Search says whether all inboxes are to be searched for references whose messages are gone.
+	Search() (query.Search, error)
+	// DueIDs counts the lists of ids of removed messages whose time has passed.
+	DueIDs(now tidemark.Time, limit int) (lists int, oldest tidemark.Time, err error)
+
+	Expiries(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
+	Expired(number uint64, now tidemark.Time) (query.Expired, error)
+	DueTimers(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
+	DueMessages(number uint64, now tidemark.Time, inboxes int) (query.DueMessages, error)
+	Get(tidemark.TimelineID, tidemark.SeqID) (m tidemark.Message, applied uint64, err error)
+	StartsTimer(d *tidemark.Draft, asParticipant bool) (bool, error)
+
+	DialogChores() (query.DialogChores, error)
+	CountEndedMutes(now tidemark.Time, limit int) (int, error)
+	UserChores() (erasure.Chores, error)
+	Erasure(tidemark.Principal) (job *erasure.Job, applied uint64, err error)
+	RunningErasures(from []byte, limit int) (erasure.Page, error)
+	CountErasures(limit int) (count int, oldest tidemark.Time, err error)
+	CountEndedErasures(before tidemark.Time, limit int) (int, error)
 }
 
 const (
@@ -128,14 +151,10 @@ type Keeper struct {
 
 // New returns a Keeper that does nothing until Start.
 func New(o Options) *Keeper {
-	if o.Interval == 0 {
-		o.Interval = DefaultInterval
-	}
+	o.Interval = cmp.Or(o.Interval, DefaultInterval)
+	o.Share = cmp.Or(o.Share, DefaultShare)
 	if o.PollInterval <= 0 {
 		o.PollInterval = time.Second
-	}
-	if o.Share == 0 {
-		o.Share = DefaultShare
 	}
 	if o.Asked == nil {
 		o.Asked = func() uint64 { return 0 }

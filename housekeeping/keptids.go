@@ -8,11 +8,6 @@ import (
 	"tidemark/housekeeping/jobs"
 )
 
-// keptIDStore is the part of a wholeStore that has the ids of removed messages.
-type keptIDStore interface {
-	DueIDs(now tidemark.Time, limit int) (lists int, oldest tidemark.Time, err error)
-}
-
 // keptIDJob forgets the ids that were kept for retries, when their time has passed.
 func (k *Keeper) keptIDJob() jobs.Job {
 	return jobs.Job{

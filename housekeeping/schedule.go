@@ -6,17 +6,6 @@ import (
 	"tidemark"
 )
 
-// scheduler is the part of a wholeStore that says which timelines a round has to look at. Without it, each round looks
-// at all.
-type scheduler interface {
-	// TakeTouched returns the timelines that were written to since the last call, and whether these are all.
-	TakeTouched(prefixes []string) (numbers []uint64, complete bool)
-	// NextDue returns when a policy may ask for something of a timeline that nobody writes to.
-	NextDue(tidemark.TimelineID, *tidemark.Policy, tidemark.Time) (number uint64, due tidemark.Time, ok bool, err error)
-	Head(tidemark.TimelineID) (tidemark.Head, error)
-	TimelineOf(number uint64) (tidemark.TimelineID, error)
-}
-
 // schedule says when to look at each timeline again. It is in the leader's memory: a new leader, and one whose
 // policies have changed, looks at all timelines once.
 type schedule struct {

@@ -10,12 +10,6 @@ import (
 	"tidemark/internal/query"
 )
 
-// searchStore is the part of a wholeStore that says whether all inboxes are to be searched for references that still
-// count although their messages are gone.
-type searchStore interface {
-	Search() (query.Search, error)
-}
-
 // searchLooks is how often the search looks at a timeline, or at a part of one, before it records how far it is.
 const searchLooks = 256
 

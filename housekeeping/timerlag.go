@@ -86,7 +86,7 @@ func (k *Keeper) findLagging() *lagLook {
 }
 
 // blame decides who is slowed in all conversations. Messages without a sender count as those of one user.
-func (l *lagLook) blame(store timerStore) {
+func (l *lagLook) blame(store Store) {
 	counts := map[string]int{}
 	for id, seq := range l.oldest {
 		if m, _, err := store.Get(id, seq); err == nil { // it may have been trimmed

@@ -13,14 +13,6 @@ import (
 	"tidemark/internal/raftlog"
 )
 
-// timerStore is the part of a wholeStore that has timers.
-type timerStore interface {
-	DueTimers(after query.Expiry, now tidemark.Time, limit int) ([]query.Expiry, error)
-	DueMessages(number uint64, now tidemark.Time, inboxes int) (query.DueMessages, error)
-	Get(tidemark.TimelineID, tidemark.SeqID) (m tidemark.Message, applied uint64, err error)
-	StartsTimer(d *tidemark.Draft, asParticipant bool) (bool, error)
-}
-
 const (
 	// turnEntries is about how many entries a conversation's turn writes.
 	turnEntries = raftlog.MaxEntryWeight

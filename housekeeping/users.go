@@ -10,15 +10,6 @@ import (
 	"tidemark/internal/erasure"
 )
 
-// userStore is the part of a wholeStore that has the erasures of users.
-type userStore interface {
-	UserChores() (erasure.Chores, error)
-	Erasure(tidemark.Principal) (job *erasure.Job, applied uint64, err error)
-	RunningErasures(from []byte, limit int) (erasure.Page, error)
-	CountErasures(limit int) (count int, oldest tidemark.Time, err error)
-	CountEndedErasures(before tidemark.Time, limit int) (int, error)
-}
-
 // retriedErasures is how many erasures one pass looks through for those that have failed.
 const retriedErasures = 64
 
