@@ -152,21 +152,6 @@ func (k BlockBatch) Has(user tidemark.Principal, sender string) (bool, error) {
 	return set.has(sender), err
 }
 
-// Of returns the users that a user has blocked, in byte order.
-func (k BlockBatch) Of(user tidemark.Principal) ([]tidemark.Principal, error) {
-	set, err := k.peek(user)
-	return set.list().Users, err
-}
-
-// Put replaces what Of returns.
-func (k BlockBatch) Put(user tidemark.Principal, blocked []tidemark.Principal) {
-	var names []byte
-	for _, name := range blocked {
-		names = appendText(names, name)
-	}
-	k.put(user, names)
-}
-
 func (k BlockBatch) put(user tidemark.Principal, names []byte) {
 	head := binary.AppendUvarint([]byte{recordVersion}, k.batch.entry.index)
 	head = binary.AppendUvarint(head, uint64(len(names)))

@@ -60,12 +60,8 @@ func (c *checker) checkParticipants(h *tidemark.Head) error {
 // checkParticipations counts the entries of the users' index. Each participant has its own entry, so there are no
 // others if the counts are equal.
 func (c *checker) checkParticipations() error {
-	count := uint64(0)
 	key := []byte{tableParticipation}
-	err := c.look.scan(key, key, func(_, _ []byte) (bool, error) {
-		count++
-		return true, nil
-	})
+	count, err := c.countKeys(tableParticipation)
 	if err == nil && count != c.participants {
 		err = damaged(key, "there are %d entries in the users' indexes and %d participants", count, c.participants)
 	}

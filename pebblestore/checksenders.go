@@ -37,12 +37,7 @@ func (c *checker) checkSender(h *tidemark.Head, seq tidemark.SeqID, user string)
 		}
 		return err
 	}
-	key := appendSenderKey(nil, h.Number, user, seq)
-	_, found, err := c.look.find(key)
-	if err == nil && !found {
-		err = damaged(key, "entry is missing")
-	}
-	return err
+	return c.mustHave(appendSenderKey(nil, h.Number, user, seq))
 }
 
 // countSenders counts the entries of a timeline that have keys of their own, and follows the ordinals of each user.

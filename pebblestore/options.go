@@ -49,9 +49,6 @@ type Options struct {
 	// Fatal is called when the store cannot continue. It must not return. Nil logs the message and exits with
 	// status 1.
 	Fatal func(message string)
-	// OnDiskSlow, if not nil, is called while an operation on the disk takes too long. It must not block. Only the
-	// disk (FS == nil) is watched.
-	OnDiskSlow func(path string, took time.Duration)
 	// OnBackgroundError, if not nil, is called when a compaction fails. It will be tried again; until one succeeds,
 	// tables pile up, and at some number writes stop. It must not block.
 	OnBackgroundError func(error)
@@ -96,7 +93,7 @@ func (o *Options) engine() engine.Options {
 		BlockCacheBytes: o.BlockCacheBytes, MemtableBytes: o.MemtableBytes, FilterBytes: o.FilterBytes,
 		BloomBitsPerKey: o.BloomBitsPerKey, MaxOpenFiles: o.MaxOpenFiles, MaxCompactions: o.MaxCompactions,
 		TombstoneFlushDelay: o.TrimFlushDelay, PurgeDelay: o.PurgeDelay, Compression: o.Compression,
-		Fatal: o.Fatal, OnDiskSlow: o.OnDiskSlow, OnBackgroundError: o.OnBackgroundError,
+		Fatal: o.Fatal, OnBackgroundError: o.OnBackgroundError,
 		DeferCompactions: o.DeferCompactions,
 	}
 	if o.tune != nil {

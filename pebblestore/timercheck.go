@@ -64,10 +64,7 @@ func (c *checker) checkTimer(h *tidemark.Head, first tidemark.Time) error {
 }
 
 func (c *checker) mustFind(key []byte) error {
-	_, found, err := c.look.find(key)
-	if err == nil && !found {
-		err = damaged(key, "record is missing")
-	}
+	_, err := c.required(key)
 	return err
 }
 

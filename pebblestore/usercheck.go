@@ -124,11 +124,3 @@ func (c *checker) checkErasures() error {
 	}
 	return err
 }
-
-func (c *checker) countKeys(table byte) (count uint64, err error) {
-	err = c.look.scan([]byte{table}, []byte{table}, func(_, _ []byte) (bool, error) {
-		count++
-		return true, nil
-	})
-	return count, err
-}

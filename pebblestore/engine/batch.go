@@ -133,12 +133,7 @@ func (b *Batch) LastFlushed(r Range) ([]byte, error) {
 }
 
 // EachFlushed visits, in order, the keys of a range whose present value is on the disk, until visit returns false. It
-// leaves out the keys that a memtable has written or deleted.
-func (b *Batch) EachFlushed(r Range, visit func(key, value []byte) bool) error {
-	return b.iterator.EachFlushed(r, visit)
-}
-
-// EachFlushed is that of Batch for any view. The iterator stands nowhere afterwards.
+// leaves out the keys that a memtable has written or deleted. The iterator stands nowhere afterwards.
 func (it *Iterator) EachFlushed(r Range, visit func(key, value []byte) bool) error {
 	it.at = -1
 	for it.disk.first(r); it.disk.valid() && bytes.Compare(it.disk.key(), r.End) < 0; it.disk.next() {

@@ -99,9 +99,6 @@ func (e *events) slow(info vfs.DiskSlowInfo) {
 		e.log.Warn("disk is slow", "file", info.Path, "operation", info.OpType.String(), "took", info.Duration,
 			"omitted", omitted)
 	}
-	if e.options.OnDiskSlow != nil {
-		e.options.OnDiskSlow(info.Path, info.Duration)
-	}
 }
 
 // pebbleLogger passes on what Pebble logs. Its Fatalf never returns: Pebble would continue with what it

@@ -54,9 +54,6 @@ type Options struct {
 	// Fatal is called when the store cannot continue: a flush failed, or an invariant of Pebble is
 	// broken. It must not return. Nil logs the message and exits with status 1.
 	Fatal func(message string)
-	// OnDiskSlow, if not nil, is called while an operation on the disk takes too long. It must not
-	// block. Only the disk (FS == nil) is watched.
-	OnDiskSlow func(path string, took time.Duration)
 	// OnBackgroundError, if not nil, is called when a compaction fails. It will be tried again; until
 	// one succeeds, tables pile up, and at some number writes stop. It must not block.
 	OnBackgroundError func(error)

@@ -4,8 +4,6 @@ package raftlogger
 import (
 	"context"
 	"fmt"
-	"io"
-	"log"
 	"log/slog"
 
 	"github.com/hashicorp/go-hclog"
@@ -18,9 +16,9 @@ import (
 // Raft repeats its warnings and errors with each failed heartbeat and each election. Of each kind,
 // raftLogger writes the first at once, and then one a minute.
 type raftLogger struct {
+	// Logger is a null logger. It has the methods that Raft does not call.
+	hclog.Logger
 	to    *slog.Logger
-	name  string
-	args  []any
 	lines *ratelog.Lines[raftLine]
 }
 
@@ -37,11 +35,11 @@ var attempts = map[string]bool{
 	"failed to contact":                       true,
 }
 
-var _ hclog.Logger = (*raftLogger)(nil)
-
 // New returns the logger for Raft and its transport.
 func New(to *slog.Logger) hclog.Logger {
-	return &raftLogger{to: to.With("component", "raft"), lines: new(ratelog.Lines[raftLine])}
+	return &raftLogger{
+		Logger: hclog.NewNullLogger(), to: to.With("component", "raft"), lines: new(ratelog.Lines[raftLine]),
+	}
 }
 
 func slogLevel(level hclog.Level) slog.Level {
@@ -100,45 +98,9 @@ func (l *raftLogger) Info(msg string, args ...any)  { l.Log(hclog.Info, msg, arg
 func (l *raftLogger) Warn(msg string, args ...any)  { l.Log(hclog.Warn, msg, args...) }
 func (l *raftLogger) Error(msg string, args ...any) { l.Log(hclog.Error, msg, args...) }
 
-func (l *raftLogger) enabled(level slog.Level) bool {
-	return l.to.Enabled(context.Background(), level)
-}
-
-func (l *raftLogger) IsTrace() bool { return l.enabled(slog.LevelDebug) }
-func (l *raftLogger) IsDebug() bool { return l.enabled(slog.LevelDebug) }
-func (l *raftLogger) IsInfo() bool  { return l.enabled(slog.LevelDebug) }
-func (l *raftLogger) IsWarn() bool  { return l.enabled(slog.LevelWarn) }
-func (l *raftLogger) IsError() bool { return l.enabled(slog.LevelError) }
-
-func (l *raftLogger) ImpliedArgs() []any { return l.args }
-
 func (l *raftLogger) With(args ...any) hclog.Logger {
-	all := append(l.args[:len(l.args):len(l.args)], args...)
-	return &raftLogger{to: l.to.With(args...), name: l.name, args: all, lines: l.lines}
+	return &raftLogger{Logger: l.Logger, to: l.to.With(args...), lines: l.lines}
 }
 
-func (l *raftLogger) Name() string { return l.name }
-
-func (l *raftLogger) Named(name string) hclog.Logger {
-	if l.name != "" {
-		name = l.name + "." + name
-	}
-	return l.ResetNamed(name)
-}
-
-func (l *raftLogger) ResetNamed(name string) hclog.Logger {
-	return &raftLogger{to: l.to, name: name, args: l.args, lines: l.lines}
-}
-
-// SetLevel does nothing: the slog handler decides which lines are written.
-func (l *raftLogger) SetLevel(hclog.Level) {}
-
-func (l *raftLogger) GetLevel() hclog.Level { return hclog.NoLevel }
-
-func (l *raftLogger) StandardLogger(*hclog.StandardLoggerOptions) *log.Logger {
-	return slog.NewLogLogger(l.to.Handler(), slog.LevelDebug)
-}
-
-func (l *raftLogger) StandardWriter(o *hclog.StandardLoggerOptions) io.Writer {
-	return l.StandardLogger(o).Writer()
-}
+// Named keeps the logger, because no line shows a name.
+func (l *raftLogger) Named(string) hclog.Logger { return l }
