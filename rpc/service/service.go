@@ -41,7 +41,7 @@ type Options struct {
 	RecordAt func(context.Context, cluster.Leader, *fsm.Act) error
 	// Tracer records a span for each call, and for the steps of a write; nil records none.
 	Tracer trace.Tracer
-	// Tails learns from the state machine what it applies; nil refuses Tail.
+	// Tails watches the store's commits; nil refuses Tail.
 	Tails *tail.Tails
 	// OpenSnapshot opens a consistent copy of the state for Backup; nil refuses full backups.
 	OpenSnapshot func() (raftlog.SnapshotReader, error)

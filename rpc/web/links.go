@@ -25,7 +25,7 @@ func timelinePath(id string) string {
 // linkTo returns the reference to a route of a timeline, such as "messages", for the answer to r. It may change query.
 //
 // The reference is an absolute path if the client's view of the paths is known. Behind a proxy that does not name its
-// prefix, it is relative to the request, which holds below any prefix. r is nil if it is not known.
+// prefix, it is relative to the request, which holds below any prefix.
 func linkTo(r *http.Request, timeline, route string, query url.Values) string {
 	target := timelinePath(timeline) + "/" + route
 	if query.Has("timeline") || !survivesProxies(timeline) {
@@ -33,9 +33,6 @@ func linkTo(r *http.Request, timeline, route string, query url.Values) string {
 		target = routePrefix + route
 	}
 	target += "?" + query.Encode()
-	if r == nil {
-		return target
-	}
 	if prefix := r.Header.Get(prefixHeader); prefix != "" && validPrefix.MatchString(prefix) {
 		return strings.TrimSuffix(prefix, "/") + target
 	}
