@@ -351,7 +351,7 @@ func (r *retrier) unknown(cause error) error {
 	return fmt.Errorf("%s: %w: %w; last attempt: %v", r.call.name, tidemark.ErrOutcomeUnknown, cause, r.last)
 }
 
-// conclude returns the error of the call if this failure ends it, or nil.
+// conclude returns the error of the call if this failure ends it, or nil. node is nil for a search server.
 func (r *retrier) conclude(ctx context.Context, node *endpoint, f *failure) error {
 	if !givenUp(ctx) || r.last == nil {
 		// A failure because the caller gave up explains nothing, so the one before it stays.
@@ -371,7 +371,7 @@ func (r *retrier) conclude(ctx context.Context, node *endpoint, f *failure) erro
 		if !r.call.repeatable {
 			return r.unknown(r.cause(ctx))
 		}
-	case errors.Is(f.err, tidemark.ErrCorrupt) && r.corruptEverywhere(node),
+	case errors.Is(f.err, tidemark.ErrCorrupt) && node != nil && r.corruptEverywhere(node),
 		(f.isOfArchive() || f.isWithheld()) && r.call.forwarded && !r.maybe:
 		return fmt.Errorf("%s: %w", r.call.name, f.err)
 	}

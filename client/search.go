@@ -55,7 +55,8 @@ func (s *searchServers) close() {
 }
 
 // Search returns one page of hits from a server of [WithSearchEndpoints]. If that server fails or is silent, Search
-// asks the next one, until ctx ends. Use [Client.As] to search with the rights of a user.
+// asks the next one, until ctx ends. The error wraps [tidemark.ErrCorrupt] if each server has reported a damaged index.
+// Use [Client.As] to search with the rights of a user.
 func (c *Client) Search(ctx context.Context, request *pb.SearchRequest) (*pb.SearchResponse, error) {
 	ctx, end, err := c.beginSearch(ctx)
 	if err != nil {
@@ -65,6 +66,7 @@ func (c *Client) Search(ctx context.Context, request *pb.SearchRequest) (*pb.Sea
 	r := retrier{c: c, call: call{name: "Search"}}
 	r.wait = backoff{base: c.options.backoffBase, limit: c.options.backoffMax}
 	defer r.leaveLine()
+	damaged := map[*searchServer]bool{}
 	for attempt := 0; ; attempt++ {
 		if err := r.awaitTurn(ctx); err != nil {
 			return nil, err
@@ -81,6 +83,12 @@ func (c *Client) Search(ctx context.Context, request *pb.SearchRequest) (*pb.Sea
 		f := understand(server.address, err)
 		if err := r.conclude(ctx, nil, f); err != nil {
 			return nil, err
+		}
+		if errors.Is(f.err, tidemark.ErrCorrupt) {
+			damaged[server] = true
+		}
+		if len(damaged) == len(c.search.all) {
+			return nil, fmt.Errorf("Search: %w", f.err)
 		}
 		r.keepPlace(ctx, f)
 		c.search.current.CompareAndSwap(at, (at+1)%int64(len(c.search.all)))

@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -94,6 +95,28 @@ func testSearchEndsWithItsCause(t *testing.T) {
 	}
 	if _, err := client.New(nodes, client.WithSearchEndpoints("")); !errors.Is(err, tidemark.ErrInvalid) {
 		t.Errorf("an empty address gives %v", err)
+	}
+}
+
+func TestSearchAsksEachDamagedServerOnce(t *testing.T) {
+	for _, nodes := range []int{1, 3} {
+		bubble.Subtest(t, fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
+			endpoints := newCluster(t, nodes).endpoints()
+			search := func(first, second *searchServer) error {
+				c := dial(t, endpoints, client.WithSearchEndpoints(first.address, second.address))
+				_, err := c.Search(within(t, time.Minute), &pb.SearchRequest{})
+				return err
+			}
+			corrupt := answering(reasoned(codes.DataLoss, "CORRUPT", 0))
+			first, second := startSearch(t, corrupt), startSearch(t, corrupt)
+			err := search(first, second)
+			if !errors.Is(err, tidemark.ErrCorrupt) || first.calls.Load() != 1 || second.calls.Load() != 1 {
+				t.Errorf("after %d and %d calls the error is %v", first.calls.Load(), second.calls.Load(), err)
+			}
+			if err := search(first, startSearch(t, answering(nil))); err != nil {
+				t.Errorf("with one intact server the error is %v", err)
+			}
+		})
 	}
 }
 
