@@ -6,6 +6,7 @@ import (
 	"tidemark/raftnode/internal/election"
 	"tidemark/raftnode/internal/proposer"
 	"tidemark/raftnode/internal/reads"
+	"tidemark/raftnode/peer"
 )
 
 // Metrics holds the Prometheus metrics of one node.
@@ -90,11 +91,6 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		"Times that this node gave up leadership because its disk, CPU or network stayed far slower than a majority's.")
 	m.election.Campaigns = counters("campaigns_total", "Elections that this node started early, "+
 		"by why the leader was gone: dead, resigned, silent or leaderless.", "cause")
-	for _, cause := range []string{
-		election.CauseDead, election.CauseResigned, election.CauseSilent, election.CauseLeaderless,
-	} {
-		m.election.Campaigns.WithLabelValues(cause) // Prometheus sees no increase in the first sample of a series
-	}
 	m.election.Canvasses = counters("canvasses_total",
 		"Times that this node asked the voters to support an election, "+
 			"by whether a majority agreed: true or false.", "agreed")
@@ -110,7 +106,20 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		latencyBuckets)
 	m.refusals = counters("peer_refusals_total", "Connections refused between nodes, by reason.", "reason")
 	m.connections = counters("peer_connections_total", "Connections established between nodes, by kind.", "kind")
+	m.addSeries()
 	return m
+}
+
+// addSeries exports rare events at 0 from the start. Prometheus sees no increase in the first sample of a series.
+func (m *Metrics) addSeries() {
+	for _, cause := range []string{
+		election.CauseDead, election.CauseResigned, election.CauseSilent, election.CauseLeaderless,
+	} {
+		m.election.Campaigns.WithLabelValues(cause)
+	}
+	for _, reason := range peer.Reasons() {
+		m.refusals.WithLabelValues(reason.String())
+	}
 }
 
 // countReads creates the counters of read indexes and of the commits that followers learn.
