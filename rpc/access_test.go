@@ -19,8 +19,6 @@ import (
 	"tidemark/internal/auth/authn"
 	"tidemark/internal/auth/pki"
 	"tidemark/internal/auth/signin"
-	"tidemark/rpc"
-	"tidemark/rpc/service"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/bubble"
 	"tidemark/testbed/depth"
@@ -354,22 +352,17 @@ func TestOnlyANodeAsksForItsOwnMembershipWithoutAVerb(t *testing.T) {
 	})
 }
 
-// No door calls Service.Can, but a program that embeds the service may.
 func TestCanGivesAParticipantWhatBothTheGrantAndTheRoleAllow(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
-		var auth *authn.Authenticator
-		c := startSecureWith(t, 1, rpctest.Options{Server: func(_ string, o *rpc.Options) { auth = o.Auth }})
-		key := c.signIn("ann", tidemark.Grant{Verbs: tidemark.VerbTrim, Scope: "conv/"},
-			forParticipants(tidemark.VerbRead|tidemark.VerbAppend))
+		c := startSecureWith(t, 1, rpctest.Options{})
+		ann := c.client(c.signIn("ann", tidemark.Grant{Verbs: tidemark.VerbTrim, Scope: "conv/"},
+			forParticipants(tidemark.VerbRead|tidemark.VerbAppend)))
 		join := tidemark.ParticipantChange{Add: []tidemark.Join{{User: "ann", Role: tidemark.Reader}}}
 		must(c.admin.SetParticipants(within(t), "conv/1", join))(t)
-		ann := must(auth.Authenticate(&authn.Connection{}, authn.Proof{Authorization: "Bearer " + key.Token}))(t)
-		ctx := authn.WithCaller(within(t), ann)
 		for id, want := range map[tidemark.TimelineID]tidemark.Verbs{
 			"conv/1": tidemark.VerbTrim | tidemark.VerbRead, "conv/2": tidemark.VerbTrim,
 		} {
-			d := must(c.Leader().Server.Service().Decide(ctx, service.CanRequest{Timeline: id}))(t)
-			if got := d.Verbs | d.ParticipantVerbs&d.Participant.Role.Verbs(); got != want {
+			if got := must(ann.Access().Can(within(t), "", id))(t); got != want {
 				t.Errorf("on %s ann has %v, want %v", id, got, want)
 			}
 		}
