@@ -83,7 +83,8 @@ var methodOf = func() map[protoreflect.Name]string {
 	return all
 }()
 
-// forwardTo has the leader's server do a request.
+// forwardTo sends a request to the leader's server. R must be the reply type of the request's method, which the
+// compiler cannot check. method is the short name, for the metrics and the choice of the connection.
 func forwardTo[R any](
 	ctx context.Context, s *Server, leader cluster.Leader, method string, req proto.Message,
 ) (*R, error) {
@@ -101,8 +102,9 @@ func forwardTo[R any](
 	return reply, nil
 }
 
-// relayStream has relay pass a stream on if err, with which this node has refused it, names the leader. It returns
-// any other err.
+// relayStream forwards a stream that this node has refused. err is the result of serving the stream here. If err names
+// the leader, and no other node has forwarded the stream, relayStream calls relay with a connection to the leader.
+// Otherwise it returns err.
 func (s *Server) relayStream(ctx context.Context, method string, err error, relay func(*grpc.ClientConn) error) error {
 	elsewhere, ok := err.(*service.NotLeaderError)
 	if !ok || isForwarded(ctx) {

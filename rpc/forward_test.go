@@ -11,6 +11,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"tidemark"
 	"tidemark/fsm/fsmpb"
@@ -240,4 +242,22 @@ func testServerOptionsAreASeam(t *testing.T) {
 			func(context.Context, any, *grpc.UnaryServerInfo, grpc.UnaryHandler) (any, error) { return nil, denied })}
 	})
 	wantInvalid(t, call(testContext(t), d, anAppend(nil)), "token", "missing")
+}
+
+// forwardTo finds the method by the name of the request, so no two services may have methods of the same name.
+func TestEachRequestNamesItsMethod(t *testing.T) {
+	t.Parallel()
+	for _, service := range services {
+		found, err := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(service.ServiceName))
+		if err != nil {
+			t.Fatal(err)
+		}
+		methods := found.(protoreflect.ServiceDescriptor).Methods()
+		for _, method := range service.Methods {
+			request := methods.ByName(protoreflect.Name(method.MethodName)).Input()
+			if got, want := methodOf[request.Name()], "/"+service.ServiceName+"/"+method.MethodName; got != want {
+				t.Errorf("%s is forwarded to %q, want %q", request.Name(), got, want)
+			}
+		}
+	}
 }

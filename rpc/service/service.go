@@ -48,7 +48,7 @@ type Options struct {
 	// Full returns an error that wraps tidemark.ErrDiskFull while the disk is nearly full. This
 	// node, if it leads, then takes only commands that add nothing to what is stored. Nil never does.
 	Full func() error
-	// Weigh is fsm.Machine.WeighGrowth, which says which commands those are. Full needs it.
+	// Weigh is fsm.Machine.WeighGrowth, which says which commands those are. It is required with Full.
 	Weigh func(command []byte) raftlog.Load
 	// Standby reports whether the node is a standby, which answers only operators; nil for never.
 	Standby func() bool
