@@ -106,19 +106,23 @@ type benchConfig[C any] interface {
 }
 
 // measures has a command run a benchmark, and adds the flags that choose the cluster. plan is that of cfg. The command
-// checks all flags before it starts a node. It prints the report: its tables, all of it as JSON, or a line for each of
-// runs.
+// checks all flags, then runs its own PreRunE, and only then starts a node. It prints the report: its tables, all of it
+// as JSON, or a line for each of runs.
 func measures[C any, P benchConfig[C], R bench.Report, T any](
 	a *kit.App, cmd *cobra.Command, cfg P, plan *measure.Plan,
 	benchmark func(context.Context, C) (R, error), runs func(R) []T,
 ) {
 	var flags benchFlags
 	flags.register(cmd.Flags())
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	prepare := cmd.PreRunE
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		plan.Timeout, plan.Progress = a.Global.Timeout, benchProgress(a)
-		if err := cmp.Or(flags.check(cmd), cfg.Validate()); err != nil {
+		if err := cmp.Or(flags.check(cmd), cfg.Validate()); err != nil || prepare == nil {
 			return err
 		}
+		return prepare(cmd, args)
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		origin := measure.Origin{Version: a.Version, Command: commandLine(cmd), Started: time.Now()}
 		return withTarget(cmd.Context(), a, &flags, func(target measure.Target) error {
 			plan.Target = target
