@@ -20,13 +20,23 @@ func testSlowDevicesKeepWithinTheBudget(t *testing.T) {
 	w := newWorld(t, 1, rpctest.Options{})
 	s := w.gateway(func(o *Options) { o.Memory = budget })
 	w.append("a", 1, 250_000)
-	for i := range devices {
-		slow := s.connect(`"user": %q, "device": "d"`, fmt.Sprint("u", i))
+	slow := make([]*device, devices)
+	for i := range slow {
+		slow[i] = s.connect(`"user": %q, "device": "d"`, fmt.Sprint("u", i))
 		for range 16 {
-			slow.send(`"read": {"timeline": "a"}`)
+			slow[i].send(`"read": {"timeline": "a"}`)
 		}
 	}
-	eventually(t, "slow devices are closed", func() bool { return s.memory.Evicted() > 0 })
+	// A full budget refuses reads, and the sockets may then take so many of the answers that the rest fits. So the
+	// devices go on asking while there is room.
+	asked := 0
+	eventually(t, "slow devices are closed", func() bool {
+		if s.memory.Evicted() == 0 && s.memory.Charged() < budget/8*5 {
+			slow[asked%devices].send(`"read": {"timeline": "a"}`)
+			asked++
+		}
+		return s.memory.Evicted() > 0
+	})
 	eventually(t, "there is room again", func() bool { return s.memory.Charged() < budget/8*5 })
 	fast := s.connect(`"user": "fast", "device": "d"`)
 	if got := fast.ask(`"read": {"timeline": "a"}`); len(got.GetRead().GetMessages()) != 1 {
