@@ -5,7 +5,10 @@ package host
 import (
 	"context"
 	"log/slog"
+	"net"
 	"time"
+
+	"tidemark/internal/auth/signin"
 )
 
 // NodeID names a node: n1, n2, …, or with another Options.Prefix. It is also the node's --node-id.
@@ -60,6 +63,9 @@ type Cluster interface {
 	Removed() []Node
 	// Kill sends SIGKILL to all the nodes before it waits for any of them to end.
 	Kill(ids ...NodeID) error
+	// Dial connects to a node's address from the network of the clients, who sign in with Credentials.
+	Dial(ctx context.Context, address string) (net.Conn, error)
+	Credentials() signin.Credentials
 
 	// Supports reports whether this host supports a kind of fault. If it does not, the methods of
 	// that kind return an error that wraps errors.ErrUnsupported.
@@ -111,6 +117,8 @@ type Node interface {
 	// Pause sends SIGSTOP and waits until the process has stopped. Resume sends SIGCONT.
 	Pause() error
 	Resume() error
+	// Starve lets its processes run for only a fifth of the time, as under a CPU quota, until ctx ends.
+	Starve(ctx context.Context)
 	// Terminate sends SIGTERM and waits until the process has ended. It kills the process when ctx
 	// is done, which is an error, as is any exit status but 0.
 	Terminate(ctx context.Context) error
@@ -168,6 +176,11 @@ type Stats struct {
 	UnconfirmedReads, RepeatedReads uint64
 	// LogBytes and StoreBytes are the sizes on the disk. FiltersLoading counts the filters that the store is filling.
 	LogBytes, StoreBytes, FiltersLoading int
+	// HeapGoalBytes is the size at which the heap is collected. CacheBytes are the block cache and the memtables, and
+	// ReplyBytes the replies that wait for their clients.
+	HeapGoalBytes, CacheBytes, ReplyBytes int
+	// Copying and Applying are how long the process has spent on storing entries in its log, and on applying them.
+	Copying, Applying time.Duration
 }
 
 // Exit is the end of a process.

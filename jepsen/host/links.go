@@ -122,6 +122,14 @@ func (h *Host) Heal() error {
 	return errors.Join(errs...)
 }
 
+// Connected reports whether the links between two nodes have no fault.
+func (h *Host) Connected(a, b NodeID) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	whole := func(l *link) bool { return l == nil || *l == link{} }
+	return whole(h.links[pair{a, b}]) && whole(h.links[pair{b, a}])
+}
+
 // links are the current faults; a pair without an entry has none.
 type links map[pair]*link
 

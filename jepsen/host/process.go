@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"tidemark/internal/failstop/pause"
 	"tidemark/testbed/child"
 )
 
@@ -234,6 +235,24 @@ func (n *node) Pause() error {
 func (n *node) Resume() error {
 	_, err := n.signal(syscall.SIGCONT, func(p *process) { p.paused = false })
 	return err
+}
+
+// starvePeriod is that of the kernel's CPU quotas.
+const starvePeriod = 100 * time.Millisecond
+
+func (n *node) Starve(ctx context.Context) {
+	send := func(signal syscall.Signal) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		if p := n.runningLocked(); p != nil && !p.paused {
+			_ = p.Signal(signal) // it may just have ended
+		}
+	}
+	for pause.For(ctx, starvePeriod/5) {
+		send(syscall.SIGSTOP)
+		pause.For(ctx, starvePeriod*4/5)
+		send(syscall.SIGCONT)
+	}
 }
 
 // stopped reports whether all threads of a process are stopped or gone.

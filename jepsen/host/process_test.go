@@ -3,11 +3,13 @@
 package host
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"tidemark/rpc/tidemarkv1"
@@ -63,6 +65,28 @@ func TestPauseAndResume(t *testing.T) {
 	for name, act := range map[string]func() error{"kill": n.Kill, "pause": n.Pause, "resume": n.Resume} {
 		if err := act(); err != nil {
 			t.Errorf("%s of a node that does not run: %v", name, err)
+		}
+	}
+}
+
+// Starving must not end a pause, or the harness would take a node that runs for one that is down.
+func TestStarve(t *testing.T) {
+	t.Parallel()
+	n := form(t, Options{Nodes: 1}).Node("n1")
+	for _, paused := range []bool{false, true} {
+		ctx, cancel := context.WithCancel(testContext(t))
+		var starving sync.WaitGroup
+		starving.Go(func() { n.Starve(ctx) })
+		eventually(t, "the node stops", func() bool { return stopped(n.PID()) })
+		eventually(t, "the node runs", func() bool { return !stopped(n.PID()) })
+		if paused {
+			if err := n.Pause(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		cancel()
+		if starving.Wait(); stopped(n.PID()) != paused {
+			t.Errorf("paused %v, stopped %v", paused, !paused)
 		}
 	}
 }

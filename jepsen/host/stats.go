@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"time"
 
 	"tidemark/testbed/localcluster"
 )
@@ -56,6 +57,12 @@ func (n *node) Stats(ctx context.Context) (Stats, error) {
 	stats.RepeatedReads = metric(page, "tidemark_rpc_reads_repeated_total")
 	stats.CommitsLearned = metric(page, `tidemark_raft_commits_learned_total{source="read_index"}`) +
 		metric(page, `tidemark_raft_commits_learned_total{source="announcement"}`)
+	stats.HeapGoalBytes = int(metric(page, "go_memstats_next_gc_bytes"))
+	stats.CacheBytes = int(metric(page, "tidemark_store_block_cache_bytes") +
+		metric(page, "tidemark_store_memtable_bytes"))
+	stats.ReplyBytes = int(metric(page, `tidemark_rpc_memory_bytes{use="unsent"}`))
+	stats.Copying = time.Duration(series(page, "tidemark_raft_log_append_seconds_sum") * float64(time.Second))
+	stats.Applying = time.Duration(series(page, "tidemark_raft_apply_seconds_sum") * float64(time.Second))
 	return stats, nil
 }
 
@@ -93,15 +100,17 @@ func residentBytes(pid int) (int, error) {
 	return pages * os.Getpagesize(), err
 }
 
-// metric returns one series of a page in Prometheus' text format, or 0.
-func metric(page []byte, name string) uint64 {
+func metric(page []byte, name string) uint64 { return uint64(series(page, name)) }
+
+// series returns one value of a page in Prometheus' text format, or 0.
+func series(page []byte, name string) float64 {
 	for line := range bytes.Lines(page) {
 		value, ok := bytes.CutPrefix(line, []byte(name+" "))
 		if !ok {
 			continue
 		}
 		if number, err := strconv.ParseFloat(string(bytes.TrimSpace(value)), 64); err == nil && number > 0 {
-			return uint64(number)
+			return number
 		}
 	}
 	return 0

@@ -21,6 +21,10 @@ type Usage struct {
 	OpenFiles  int `json:"open_files"`
 	LogBytes   int `json:"log_bytes"`
 	StoreBytes int `json:"store_bytes"`
+	// These explain MemoryBytes: the size at which the heap is collected, and two of its parts.
+	HeapGoalBytes int `json:"heap_goal_bytes"`
+	CacheBytes    int `json:"cache_bytes"`
+	ReplyBytes    int `json:"reply_bytes"`
 }
 
 // resource is one number of a Usage, in the unit of its name.
@@ -33,6 +37,9 @@ const mebibyte = 1 << 20
 
 var resources = []resource{
 	{"resident memory, MiB", func(u Usage) float64 { return float64(u.MemoryBytes) / mebibyte }},
+	{"heap at a collection, MiB", func(u Usage) float64 { return float64(u.HeapGoalBytes) / mebibyte }},
+	{"block cache and memtables, MiB", func(u Usage) float64 { return float64(u.CacheBytes) / mebibyte }},
+	{"unsent replies, MiB", func(u Usage) float64 { return float64(u.ReplyBytes) / mebibyte }},
 	{"goroutines", func(u Usage) float64 { return float64(u.Goroutines) }},
 	{"open files", func(u Usage) float64 { return float64(u.OpenFiles) }},
 	{"Raft log on disk, MiB", func(u Usage) float64 { return float64(u.LogBytes) / mebibyte }},
@@ -117,9 +124,8 @@ func BoundsRows(bounds []Bound) [][]string {
 	return rows
 }
 
-// Plot returns an SVG file with a chart for each resource, and a line for each node. The samples are in the order of
-// time.
-func Plot(samples []Usage) []byte {
+// Charts returns a chart for each resource, with a line for each node. The samples are in the order of time.
+func Charts(samples []Usage) []plot.Chart {
 	var nodes []string
 	var until time.Duration
 	for _, s := range samples {
@@ -145,5 +151,5 @@ func Plot(samples []Usage) []byte {
 		chart.Y = plot.Linear(0, peak, plot.Count)
 		charts = append(charts, chart)
 	}
-	return plot.File(1, charts...)
+	return charts
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"tidemark/testbed/plot"
 )
 
 // steadyUsage has a sample of two nodes in each of 90 minutes. Their stores grow.
@@ -65,7 +67,7 @@ func TestBoundsShowGrowth(t *testing.T) {
 // A run that is aborted at once has no samples.
 func TestPlot(t *testing.T) {
 	for _, samples := range [][]Usage{steadyUsage(), nil} {
-		svg := string(Plot(samples))
+		svg := string(plot.File(1, Charts(samples)...))
 		for _, r := range resources {
 			if !strings.Contains(svg, r.name) {
 				t.Errorf("the plot of %d samples lacks %q", len(samples), r.name)

@@ -18,8 +18,14 @@ import (
 	"time"
 )
 
-// Bound is how long appends may pause after a lost leader is noticed.
-const Bound = 2 * time.Second
+const (
+	// Check names a violation in the verdict of a run.
+	Check = "majority-serves"
+	// Bound is how long appends may pause after a lost leader is noticed.
+	Bound = 2 * time.Second
+	// ShortPause is the longest time between two appends that is not listed as a pause.
+	ShortPause = 500 * time.Millisecond
+)
 
 // How long the voters need to notice each kind of lost leader, with the default timeouts.
 const (
@@ -136,7 +142,28 @@ type Verdict struct {
 	// Backlog is the most time that a voter which was up needed to apply its own log.
 	Backlog time.Duration
 	// Violations has one error for each pause that was too long, and for each copy that was held up.
-	Violations []error
+	Violations []error `json:"-"`
+	Pauses     []Pause
+}
+
+// String names the longest pause while one majority was up.
+func (v Verdict) String() string {
+	var worst Pause
+	for _, p := range v.Pauses {
+		if p.Up > worst.Up {
+			worst = p
+		}
+	}
+	return fmt.Sprintf("a majority was up for %v; %d pauses, %d violations; "+
+		"the longest with a majority took %.1fs, and its fittest voter lacked %.1fs",
+		v.Judged.Round(time.Second), len(v.Pauses), len(v.Violations), worst.Up.Seconds(), worst.Lacked.Seconds())
+}
+
+// Pause is a time in which no append succeeded.
+type Pause struct {
+	From, Length time.Duration
+	// Up is the longest part of it in which one majority was up, and Lacked what that one's fittest voter lacked.
+	Up, Lacked time.Duration
 }
 
 // Judge follows one cluster. The zero value is ready. It is not safe for concurrent use.
@@ -151,6 +178,8 @@ type Judge struct {
 	copies     map[int]*debt
 	// reported is the acknowledgement that began the last pause that was too long.
 	reported time.Duration
+	// pause is the one since the last acknowledgement.
+	pause Pause
 }
 
 // tenure is the time for which one majority has been up.
@@ -205,6 +234,12 @@ func (j *Judge) followLeaders(m *Moment) {
 
 // judgePause holds each majority to the promise by itself, so a fault of another voter gives it no more time.
 func (j *Judge) judgePause(m *Moment) {
+	if m.Acknowledged != j.pause.From {
+		if j.pause.Length = m.Acknowledged - j.pause.From; j.pause.From > 0 && j.pause.Length > ShortPause {
+			j.Pauses = append(j.Pauses, j.pause)
+		}
+		j.pause = Pause{From: m.Acknowledged}
+	}
 	for set := range uint(1) << len(m.Voters) {
 		if bits.OnesCount(set) <= len(m.Voters)/2 || !m.connected(set) {
 			delete(j.majorities, set)
@@ -219,6 +254,9 @@ func (j *Judge) judgePause(m *Moment) {
 			t.lacked = 0
 		}
 		t.lacked = max(t.lacked, m.fittest(set))
+		if up := m.At - max(m.Acknowledged, t.since); up > j.pause.Up {
+			j.pause.Up, j.pause.Lacked = up, t.lacked
+		}
 		from := max(m.Acknowledged, j.noticed, t.since+NoticeSilent)
 		if m.At > from+Bound+t.lacked && j.reported != m.Acknowledged {
 			j.reported = m.Acknowledged

@@ -61,6 +61,25 @@ func TestBacklogMustNotHoldUpACopy(t *testing.T) {
 	}
 }
 
+// Two voters are down for five seconds, and appends succeed a second after their return.
+func TestPauseIsListedWithItsMajority(t *testing.T) {
+	var j Judge
+	for at := step; at < time.Minute; at += step {
+		m := Moment{At: at, Acknowledged: at, Voters: healthy()}
+		if at > faultAt && at <= faultAt+6*time.Second {
+			m.Acknowledged = faultAt
+		}
+		if at > faultAt && at < faultAt+5*time.Second {
+			m.Voters[1].State, m.Voters[2].State = Down, Down
+		}
+		j.Observe(m)
+	}
+	want := Pause{From: faultAt, Length: 6*time.Second + step, Up: time.Second}
+	if len(j.Pauses) != 1 || j.Pauses[0] != want || len(j.Violations) > 0 {
+		t.Errorf("the pauses are %v, want %v; violations: %v", j.Pauses, want, j.Violations)
+	}
+}
+
 const (
 	step    = 50 * time.Millisecond
 	faultAt = 10 * time.Second

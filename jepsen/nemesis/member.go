@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/client"
 	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 	pb "tidemark/rpc/tidemarkv1"
@@ -134,12 +135,12 @@ func join(ctx context.Context, w *World) (host.Node, error) {
 	if err := added.Start(); err != nil {
 		return added, err
 	}
-	return added, askUntilDone(ctx, func(ctx context.Context) error { return Votes(ctx, w, added) })
+	return added, askUntilDone(ctx, func(ctx context.Context) error { return Votes(ctx, w.Operator, added) })
 }
 
 // Votes returns nil if the cluster lists the node as a voter.
-func Votes(ctx context.Context, w *World, n host.Node) error {
-	status, err := w.Operator.Cluster().Status(ctx)
+func Votes(ctx context.Context, operator *client.Client, n host.Node) error {
+	status, err := operator.Cluster().Status(ctx)
 	if err != nil {
 		return err
 	}

@@ -24,6 +24,7 @@ const (
 	Links     Lane = "links"
 	Leaders   Lane = "leaders"
 	Stores    Lane = "stores"
+	Hogs      Lane = "hogs"
 	Clocks    Lane = "clocks"
 	Gateways  Lane = "gateways"
 	Hooks     Lane = "hooks"
@@ -75,7 +76,7 @@ type injector func(ctx context.Context, w *World) (Harm, error)
 func All() []Nemesis {
 	return slices.Concat(
 		processes(), upgrades(), links(), disks(), corruption(), members(), identities(), installs(), clocks(),
-		scripts(), alones(), backlogs(),
+		scripts(), alones(), backlogs(), hogs(),
 	)
 }
 
@@ -135,10 +136,10 @@ func Choose(names []string, supports func(host.Feature) bool) ([]Nemesis, error)
 
 // OnlyByName are the nemeses that are no part of "all". The steps of scripts, and of nodes that are watched while they
 // install a snapshot, must not be disturbed. rolling-upgrade would let an old version be judged, backlog needs the
-// smallest memtables, and the data of a node with a disk of its own cannot be moved aside.
+// smallest memtables, and the data of a node with a disk of its own cannot be moved aside. The hogs need a full load.
 var OnlyByName = []string{
 	"part-kill", "pause-kill", "usurp", "rolling-upgrade", "install-cut", "install-paused", "install-backup",
-	"wiped-minority", "wiped-majority", "rolled-back", Backlog,
+	"wiped-minority", "wiped-majority", "rolled-back", Backlog, Starve, SlowReader,
 }
 
 func onlyByName(n Nemesis) bool { return slices.Contains(OnlyByName, n.Name) }

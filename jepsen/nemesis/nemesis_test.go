@@ -34,7 +34,7 @@ func TestChoose(t *testing.T) {
 		t.Errorf("kill and slow are %v (%v)", names(chosen), err)
 	}
 	all, err := Choose([]string{"all"}, everything)
-	if err != nil || slices.ContainsFunc(all, onlyByName) || len(all) != len(All())-11 {
+	if err != nil || slices.ContainsFunc(all, onlyByName) || len(all) != len(All())-13 {
 		t.Errorf("all are %v (%v)", names(all), err)
 	}
 	few, err := Choose([]string{"all"}, nothing)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"time"
 
 	"tidemark/internal/failstop/pause"
@@ -40,7 +41,8 @@ const (
 func LongDefaults() Options {
 	o := Defaults()
 	o.Long, o.Secure, o.Duration, o.Args = true, true, 90*time.Minute, longArgs
-	o.Mix, o.Calm, o.Hold = []string{"kill", "pause", "partition", "power"}, 12*time.Second, 3*time.Second
+	o.Mix = []string{"kill", "pause", "partition", "power", nemesis.Starve, nemesis.SlowReader}
+	o.Calm, o.Hold = 12*time.Second, 3*time.Second
 	o.Workloads, o.Rate, o.Porcupine = []string{"stream"}, 10, 0
 	return o
 }
@@ -66,6 +68,11 @@ func inThirds(total time.Duration, round func(time.Duration) error, replace func
 
 // endure injects the faults of a long run. What ends it early is an anomaly, and the final check still follows.
 func (r *run) endure(ctx context.Context) {
+	watching, stop := context.WithCancel(ctx)
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	defer stop()
+	watcher.Go(func() { r.troubles.note("not-sampled", "pauses", r.watchServing(watching)) })
 	random := rand.New(rand.NewPCG(r.Seed, 0))
 	round := func(length time.Duration) error { return r.round(ctx, random.Uint64(), length) }
 	replace := func() error { return r.replace(ctx, random) }
@@ -187,7 +194,7 @@ func (r *run) admit(ctx context.Context, world *nemesis.World, removed, added ho
 	err := r.waitCalmly(voting, "the new node to vote", func() (bool, error) {
 		asking, cancel := context.WithTimeout(voting, statusTimeout)
 		defer cancel()
-		return nemesis.Votes(asking, world, added) == nil, nil
+		return nemesis.Votes(asking, r.operator, added) == nil, nil
 	})
 	if err != nil {
 		return err

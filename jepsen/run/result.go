@@ -16,6 +16,7 @@ import (
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/internal/jsonfile"
 	"tidemark/jepsen/leak"
+	"tidemark/jepsen/majority"
 	"tidemark/jepsen/report"
 )
 
@@ -40,6 +41,8 @@ type Result struct {
 	Bounds []leak.Bound  `json:"bounds,omitempty"`
 	Faults []FaultCount  `json:"faults,omitempty"`
 	Waited time.Duration `json:"waited_ns,omitempty"`
+	// Serving has the pauses of a long run, and for how long a majority was up.
+	Serving majority.Verdict `json:"serving,omitzero"`
 	// Selftest is the verdict line of tidemark selftest.
 	Selftest string `json:"selftest,omitempty"`
 	// Loaded counts acknowledged appends that were not recorded.
@@ -66,7 +69,8 @@ func (r *Result) Page(h *history.History) report.Page {
 	if len(r.Bounds) > 0 {
 		page.Tables = append(page.Tables,
 			report.Table{Title: "What the nodes held", Head: leak.BoundsHead, Rows: leak.BoundsRows(r.Bounds)})
-		page.Links = append(page.Links, report.Parameter{Name: "Plots of what the nodes held", Value: "usage.svg"})
+		page.Links = append(page.Links, report.Parameter{Name: "Plots of what the nodes held", Value: "usage.svg"},
+			report.Parameter{Name: "Plot of the pauses", Value: "pauses.svg"})
 	}
 	return page
 }
@@ -107,6 +111,7 @@ func (r *run) judge(h *history.History) (*Result, error) {
 	}
 	result := Judge(h, found, r.Out, r.Options.Porcupine)
 	result.Bounds, result.Faults, result.Waited, result.Selftest = bounds, faults, r.waited, r.selftestLine
+	result.Serving = r.serving
 	result.Failovers, result.Growth, result.Loaded = failovers, growth, r.env.Tally.Loaded.Load()
 	if result.Pass && r.partyCounts != "" {
 		result.Reason += "; participants: " + r.partyCounts

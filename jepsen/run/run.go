@@ -18,6 +18,7 @@ import (
 	"tidemark/jepsen/history"
 	"tidemark/jepsen/host"
 	"tidemark/jepsen/leak"
+	"tidemark/jepsen/majority"
 	"tidemark/jepsen/nemesis"
 	"tidemark/jepsen/workload"
 )
@@ -63,6 +64,8 @@ type run struct {
 	// usage has the samples of a long run, and waited is how long it waited for nodes without faults.
 	usage  []leak.Usage
 	waited time.Duration
+	// serving is what the pauses of a long run came to.
+	serving majority.Verdict
 }
 
 // Run does a run, and judges it. An error says that there is no verdict: the

@@ -11,6 +11,7 @@ import (
 
 	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/leak"
+	"tidemark/testbed/plot"
 )
 
 const (
@@ -46,7 +47,7 @@ func (r *run) watchUsage(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	draw := func() error { return os.WriteFile(r.path("usage.svg"), leak.Plot(r.usage), 0o644) }
+	draw := func() error { return os.WriteFile(r.path("usage.svg"), plot.File(1, leak.Charts(r.usage)...), 0o644) }
 	defer func() { err = errors.Join(err, file.Close(), draw()) }()
 	for turn := 1; err == nil && pause.For(ctx, usageInterval); turn++ {
 		for _, n := range r.host.Nodes() {
@@ -58,6 +59,7 @@ func (r *run) watchUsage(ctx context.Context) (err error) {
 				At: r.recorder.Now(), Node: string(n.ID()),
 				MemoryBytes: stats.MemoryBytes, Goroutines: stats.Goroutines, OpenFiles: stats.FileDescriptors,
 				LogBytes: stats.LogBytes, StoreBytes: stats.StoreBytes,
+				HeapGoalBytes: stats.HeapGoalBytes, CacheBytes: stats.CacheBytes, ReplyBytes: stats.ReplyBytes,
 			}
 			r.usage = append(r.usage, u)
 			err = errors.Join(err, json.NewEncoder(file).Encode(u))

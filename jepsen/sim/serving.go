@@ -19,7 +19,7 @@ import (
 
 const (
 	// CheckMajorityServes is the promise of package majority. It is judged throughout every run.
-	CheckMajorityServes = "majority-serves"
+	CheckMajorityServes = majority.Check
 	// CheckServedEarly is that a node answers no read before it has applied each removal that it had applied before.
 	CheckServedEarly = "served-before-removal"
 )

@@ -22,10 +22,11 @@ func longCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "long",
 		Short: "Run tidemark selftest at full load under faults, and replace a node twice",
-		Long: `Runs tidemark selftest on three secure nodes, which are killed, paused, partitioned and
-lose power. One node is replaced after a third of the time, and one after two thirds.
-The run fails unless selftest passes, and memory, goroutines, open files and the Raft log
-of each node stay below fixed limits. It needs root and /dev/fuse.`,
+		Long: `Runs tidemark selftest on three secure nodes, which are killed, paused, partitioned, starved
+and read slowly, and lose power. One node is replaced after a third of the time, and one
+after two thirds. The run fails unless selftest passes, each majority that is up serves,
+and memory, goroutines, open files and the Raft log of each node stay below fixed limits.
+It needs root and /dev/fuse.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := disk.Supported(); err != nil {
@@ -49,7 +50,7 @@ of each node stay below fixed limits. It needs root and /dev/fuse.`,
 			}
 			fmt.Printf("faults: %s in %v, of which %v waited for nodes without faults\n", strings.Join(faults, ", "),
 				result.Meta.LoadEnded.Round(time.Second), result.Waited.Round(time.Second))
-			fmt.Printf("selftest: %s\n", cmp.Or(result.Selftest, "no report"))
+			fmt.Printf("pauses: %v\nselftest: %s\n", result.Serving, cmp.Or(result.Selftest, "no report"))
 			return tell(result)
 		},
 	}

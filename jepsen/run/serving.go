@@ -1,0 +1,208 @@
+//go:build linux
+
+package run
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"tidemark/client"
+	"tidemark/internal/failstop/pause"
+	"tidemark/jepsen/host"
+	"tidemark/jepsen/majority"
+	"tidemark/jepsen/nemesis"
+	"tidemark/testbed/plot"
+)
+
+const (
+	// lookInterval is the time between two moments for the judge, and between two appends of its caller.
+	lookInterval = 50 * time.Millisecond
+	// A question to a node takes CPU time from the load. So it is asked every second, and more often in a pause.
+	calmAsking, pausedAsking = time.Second, 200 * time.Millisecond
+	// startPatience is how long a process may open its files. It counts as up from then on, even if it says nothing.
+	startPatience = 10 * time.Second
+)
+
+// servingWatch asks the cluster for appends all the time, and shows it to a majority.Judge.
+type servingWatch struct {
+	*run
+
+	mu sync.Mutex
+	// acknowledged is when the last append succeeded.
+	acknowledged time.Duration
+	// seats has a place for each voter. A new node takes that of the removed one.
+	seats []seat
+}
+
+// seat is what is known of one node.
+type seat struct {
+	node  host.Node
+	votes bool
+	// pid is the process at the last look, which has run since a time without a stop.
+	pid   int
+	since time.Duration
+	// first and last are the answers of the process answered. installs says that a snapshot arrived before the last.
+	first, last host.Stats
+	answered    int
+	installs    bool
+	// copyTime and applyTime are the means for one entry, in the last process that has had any.
+	copyTime, applyTime time.Duration
+}
+
+// watchServing judges until ctx ends. It writes the moments of each pause to pauses.jsonl.
+func (r *run) watchServing(ctx context.Context) error {
+	file, err := os.Create(r.path("pauses.jsonl"))
+	if err != nil {
+		return err
+	}
+	w := &servingWatch{run: r}
+	for _, n := range r.host.Nodes() {
+		w.seats = append(w.seats, seat{node: n, votes: true})
+	}
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	asking.Go(func() { w.appendAlways(ctx) })
+	for i := range w.seats {
+		asking.Go(func() { w.ask(ctx, i) })
+	}
+	var judge majority.Judge
+	for pause.For(ctx, lookInterval) {
+		m := w.look()
+		if judge.Observe(m); m.At-m.Acknowledged > majority.ShortPause && err == nil {
+			err = json.NewEncoder(file).Encode(m)
+		}
+	}
+	r.serving = judge.Verdict
+	for _, violation := range judge.Violations {
+		r.troubles.note(majority.Check, "cluster", violation)
+	}
+	return errors.Join(err, file.Close(), os.WriteFile(r.path("pauses.svg"), plotPauses(judge.Pauses), 0o644))
+}
+
+// plotPauses returns an SVG file with a spike for each pause.
+func plotPauses(pauses []majority.Pause) []byte {
+	whole := plot.Line{Name: "the whole pause", Class: plot.Class(0)}
+	up := plot.Line{Name: "while one majority was up", Class: plot.Class(1) + plot.Strong}
+	var until, longest time.Duration
+	for _, p := range pauses {
+		foot := plot.Point{X: float64(p.From)}
+		whole.Points = append(whole.Points, foot, plot.Point{X: foot.X, Y: float64(p.Length)}, foot)
+		up.Points = append(up.Points, foot, plot.Point{X: foot.X, Y: float64(p.Up)}, foot)
+		until, longest = p.From+p.Length, max(longest, p.Length)
+	}
+	return plot.File(1, &plot.Lines{
+		Title: "time without an acknowledged append", Lines: []plot.Line{whole, up},
+		X: plot.Time(until), Y: plot.Linear(0, float64(longest), plot.Duration),
+	})
+}
+
+// appendAlways is one caller of the SDK, so a pause includes its search for the leader.
+func (w *servingWatch) appendAlways(ctx context.Context) {
+	for pause.For(ctx, lookInterval) {
+		if _, err := w.operator.Append(ctx, client.Draft{Timeline: "pulse", Sender: "pulse"}); err == nil {
+			w.mu.Lock()
+			w.acknowledged = w.recorder.Now()
+			w.mu.Unlock()
+		}
+	}
+}
+
+// ask keeps one seat current.
+func (w *servingWatch) ask(ctx context.Context, i int) {
+	for asked := time.Now(); pause.For(ctx, pausedAsking); {
+		w.mu.Lock()
+		s, calm := w.seats[i], w.recorder.Now()-w.acknowledged < pausedAsking
+		w.mu.Unlock()
+		if calm && s.answered == s.pid && time.Since(asked) < calmAsking {
+			continue
+		}
+		asked = time.Now()
+		stats, err := s.node.Stats(ctx)
+		if err != nil || stats.LastLogIndex == 0 || s.node.PID() != s.pid {
+			continue
+		}
+		votes := s.votes || calm && nemesis.Votes(ctx, w.operator, s.node) == nil
+		w.mu.Lock()
+		if w.seats[i].node == s.node {
+			w.seats[i].votes = votes
+			w.seats[i].note(s.pid, stats)
+		}
+		w.mu.Unlock()
+	}
+}
+
+// note takes the answer of a process.
+func (s *seat) note(pid int, stats host.Stats) {
+	s.installs = pid == s.answered &&
+		(stats.SnapshotBytes != s.last.SnapshotBytes || stats.SnapshotsInstalled != s.last.SnapshotsInstalled)
+	if pid != s.answered || s.installs {
+		s.first = stats
+	}
+	s.last, s.answered = stats, pid
+	if stats.LastLogIndex > s.first.LastLogIndex {
+		s.copyTime = (stats.Copying - s.first.Copying) / time.Duration(stats.LastLogIndex-s.first.LastLogIndex)
+	}
+	if stats.AppliedIndex > s.first.AppliedIndex {
+		s.applyTime = (stats.Applying - s.first.Applying) / time.Duration(stats.AppliedIndex-s.first.AppliedIndex)
+	}
+}
+
+// look describes the cluster.
+func (w *servingWatch) look() majority.Moment {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	m := majority.Moment{At: w.recorder.Now(), Acknowledged: w.acknowledged}
+	nodes := w.host.Nodes()
+	var leader host.Stats
+	for i := range w.seats {
+		s := &w.seats[i]
+		if len(nodes) == len(w.seats) && !slices.Contains(nodes, s.node) {
+			*s = seat{node: nodes[len(nodes)-1]}
+		}
+		if pid := s.node.PID(); pid != s.pid || s.node.Paused() {
+			s.pid, s.since = pid, m.At
+		}
+		if s.answered == s.pid && s.last.Leads && s.last.Term > leader.Term {
+			leader = s.last
+		}
+	}
+	for _, s := range w.seats {
+		v := s.voter(m.At, leader)
+		for i, other := range w.seats {
+			if w.host.Connected(s.node.ID(), other.node.ID()) {
+				v.Reaches |= 1 << i
+			} else {
+				v.Notice = majority.NoticeSilent // nobody may hear that its port refuses
+			}
+		}
+		// The winner of an election says so only when it serves.
+		alone := v.Reaches&(v.Reaches-1) == 0
+		v.Leads = v.Leads || !leader.Leads && (v.State == majority.Down || alone)
+		m.Voters = append(m.Voters, v)
+	}
+	return m
+}
+
+// voter describes the node, apart from its links. leader is zero if none is known.
+func (s *seat) voter(now time.Duration, leader host.Stats) majority.Voter {
+	v := majority.Voter{
+		ID: string(s.node.ID()), Notice: majority.NoticeSilent, Leads: s.answered == s.pid && s.last.Leads,
+		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex,
+		CopyTime: s.copyTime, ApplyTime: s.applyTime,
+	}
+	switch {
+	case s.pid == 0:
+		v.Notice = majority.NoticeDead
+	case s.since == now || s.answered != s.pid && now-s.since < startPatience:
+	case !s.votes || s.installs || v.Stored+1 < leader.FirstLogIndex:
+		v.State = majority.Excepted
+	default:
+		v.State = majority.Up
+	}
+	return v
+}

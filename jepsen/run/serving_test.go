@@ -1,0 +1,54 @@
+//go:build linux
+
+package run
+
+import (
+	"testing"
+	"time"
+
+	"tidemark/jepsen/host"
+	"tidemark/jepsen/majority"
+)
+
+type namedNode struct{ host.Node }
+
+func (namedNode) ID() host.NodeID { return "n1" }
+
+func TestWhenAProcessCountsAsUp(t *testing.T) {
+	const now = time.Hour
+	stats := host.Stats{LastLogIndex: 100, AppliedIndex: 90}
+	for name, c := range map[string]struct {
+		change func(*seat)
+		want   majority.State
+	}{
+		"it answers":             {func(*seat) {}, majority.Up},
+		"killed":                 {func(s *seat) { s.pid = 0 }, majority.Down},
+		"paused":                 {func(s *seat) { s.since = now }, majority.Down},
+		"it opens its files":     {func(s *seat) { s.pid, s.since = 2, now-time.Second }, majority.Down},
+		"it never answers":       {func(s *seat) { s.pid, s.since = 2, now-startPatience }, majority.Up},
+		"it does not vote":       {func(s *seat) { s.votes = false }, majority.Excepted},
+		"the log has moved on":   {func(s *seat) { s.last.LastLogIndex = 99 }, majority.Excepted},
+		"a snapshot is arriving": {func(s *seat) { s.note(1, host.Stats{LastLogIndex: 100, SnapshotBytes: 1}) }, majority.Excepted},
+	} {
+		s := seat{node: namedNode{}, votes: true, pid: 1}
+		s.note(1, stats)
+		c.change(&s)
+		if got := s.voter(now, host.Stats{FirstLogIndex: 101}).State; got != c.want {
+			t.Errorf("%s: the state is %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+// The counters of a process begin at 0, but its indexes do not.
+func TestTimesOfAnEntryOutlastARestart(t *testing.T) {
+	var s seat
+	s.note(1, host.Stats{LastLogIndex: 100, AppliedIndex: 100, Copying: time.Hour, Applying: time.Hour})
+	s.note(1, host.Stats{LastLogIndex: 120, AppliedIndex: 110, Copying: time.Hour + time.Second, Applying: time.Hour + time.Second})
+	s.note(2, host.Stats{LastLogIndex: 120, AppliedIndex: 50})
+	if s.copyTime != 50*time.Millisecond || s.applyTime != 100*time.Millisecond {
+		t.Errorf("an entry takes %v to copy and %v to apply", s.copyTime, s.applyTime)
+	}
+	if s.note(2, host.Stats{LastLogIndex: 120, AppliedIndex: 55, Applying: time.Second}); s.applyTime != 200*time.Millisecond {
+		t.Errorf("the new process takes %v to apply an entry", s.applyTime)
+	}
+}
