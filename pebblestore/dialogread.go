@@ -30,7 +30,10 @@ func (u *userView) standingIn(id tidemark.TimelineID) (s standing, err error) {
 	if s.cursor, s.listed, err = v.storedCursor(s.head.Number, u.user); err != nil {
 		return s, err
 	}
-	s.cursor.Timeline = id
+	s.cursor.Timeline, s.cursor.Reader = id, u.user
+	if err := v.addUserMarks(&s.head, &s.cursor.Cursor); err != nil {
+		return s, err
+	}
 	p, err := v.participantRecord(&s.head, tidemark.Principal(u.user))
 	s.role = p.Role
 	s.joined = p.JoinedTime

@@ -38,6 +38,14 @@ func (c *secureCluster) wantMarks(reader tidemark.ReaderID, want shownMarks) {
 		}
 	}
 	first := max(want.floor, 1)
+	if reader != "bob#"+tidemark.HiddenDevice { // it has no dialog
+		asked := []tidemark.UnreadQuery{{User: tidemark.Principal(reader), Timelines: []tidemark.TimelineID{"conv/1"}}}
+		got := must(c.admin.GetUnread(within(t), asked))(t)[0]
+		if p := got.Timelines[0]; p.Read != want.read || p.Visible != first ||
+			p.Listed && (p.Unread != want.unread || got.Totals.Unread != want.unread) {
+			t.Errorf("GetUnread of %s shows %+v, want %+v", reader, got, want)
+		}
+	}
 	page := must(c.admin.Read(within(t), "conv/1", client.From(1), client.As(reader)))(t)
 	if page.Messages[0].SeqID != first || synced.Messages[0].SeqID != first {
 		t.Errorf("%s reads from %d and syncs from %d, want %d",
