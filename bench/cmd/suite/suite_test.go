@@ -128,7 +128,7 @@ func TestExperimentsOnRealServers(t *testing.T) {
 		peers-append-1 peers-read --systems tidemark --peers-scale 0.1
 		mix-loopback --mix-users 100 --mix-round 500ms
 		age --conversations 100 --young 500 --aged 2000 --callers 4 --peers=false
-			--duration 1s --warmup 1s --sustained 2s --quiet 2s`)
+			--duration 1s --warmup 1s --sustained 2000 --quiet 2s`)
 	args = append(args, "rush", "--rush-flags",
 		"--users 60 --online 50 --conversations 4 --largest-group 10 --modes plain --rates 20 --duration 1s --warmup 1s")
 	sections := 20

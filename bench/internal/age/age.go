@@ -24,11 +24,11 @@ const (
 
 // config has the flags, and the traffic that follows from them.
 type config struct {
-	chat                                      string
-	young, aged, conversations, callers       int
-	duration, warmup, sustained, plain, quiet time.Duration
-	peers                                     bool
-	traffic                                   *traffic
+	chat                                           string
+	young, aged, conversations, callers, sustained int
+	duration, warmup, plain, quiet                 time.Duration
+	peers                                          bool
+	traffic                                        *traffic
 }
 
 // Group is a suite.Group.
@@ -42,7 +42,7 @@ func Group(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 	set.DurationVar(&c.duration, "duration", 30*time.Second,
 		"how long each kind of call is measured; 0 leaves out all but the long load")
 	set.DurationVar(&c.warmup, "warmup", 30*time.Second, "how long calls are made before that")
-	set.DurationVar(&c.sustained, "sustained", 10*time.Minute, "how long the long load lasts; 0 leaves it out")
+	set.IntVar(&c.sustained, "sustained", 20_000_000, "`messages` of the long load; 0 leaves it out")
 	set.DurationVar(&c.plain, "plain", 10*time.Minute, "how long Tidemark and NATS each get plain appends")
 	set.DurationVar(&c.quiet, "quiet", 0, "how long the aged store also gets one message a second")
 	set.BoolVar(&c.peers, "peers", true, "compare a messenger's day with PostgreSQL, and plain appends with NATS")
@@ -63,7 +63,7 @@ func (c *config) validate() error {
 		suite.Within("callers", c.callers, 1, 65_536),
 		optional("duration", c.duration, c.sustained > 0),
 		optional("warmup", c.warmup, false),
-		optional("sustained", c.sustained, true),
+		suite.Within("sustained", cmp.Or(c.sustained, warmupShare), warmupShare, mostMessages),
 		optional("plain", c.plain, false),
 		optional("quiet", c.quiet, true))
 }

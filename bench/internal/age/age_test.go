@@ -71,14 +71,15 @@ func TestAllowedMemoryFollowsTheConfiguration(t *testing.T) {
 
 func TestAStallAtTheEndCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		calls := &slowest{begin: time.Now(), seconds: make([]time.Duration, 3)}
-		for _, took := range []time.Duration{300 * time.Millisecond, 100 * time.Millisecond, 9 * time.Second} {
+		calls := &seconds{begin: time.Now()}
+		for _, took := range []time.Duration{300 * time.Millisecond, 100 * time.Millisecond, 2 * time.Second} {
 			begun := time.Now()
 			time.Sleep(took)
 			calls.note(begun)
 		}
-		if want := []time.Duration{300 * time.Millisecond, 0, 9 * time.Second}; !slices.Equal(calls.seconds, want) {
-			t.Errorf("got %v", calls.seconds)
+		want := []time.Duration{300 * time.Millisecond, 0, 2 * time.Second}
+		if !slices.Equal(calls.slowest, want) || !slices.Equal(calls.appends, []float64{2, 0, 1}) {
+			t.Errorf("got %v and %v", calls.slowest, calls.appends)
 		}
 	})
 }
@@ -100,7 +101,7 @@ func parsed(t *testing.T, flags string) (names string, err error) {
 func TestErrorsNameTheFlag(t *testing.T) {
 	for _, flags := range []string{
 		"--conversations 0", "--young 99", "--aged 5000", "--callers 0", "--duration 0 --sustained 0",
-		"--sustained 1ms", "--quiet -1s", "--warmup 0", "--plain 0",
+		"--sustained 1", "--quiet -1s", "--warmup 0", "--plain 0",
 	} {
 		if _, err := parsed(t, flags); err == nil || !strings.Contains(err.Error(), strings.Fields(flags)[0][2:]) {
 			t.Errorf("%s: %v", flags, err)

@@ -41,9 +41,10 @@ func (c *config) long() suite.Experiment {
 	messages := cmp.Or(c.young, c.aged)
 	return suite.Experiment{
 		Name: "age-long",
-		Method: fmt.Sprintf("%d callers append to %s conversations for %v, with fan-outs and one redaction in %d. "+
-			"The store begins with %s messages. At the end all nodes are killed.",
-			c.callers, count(c.conversations), c.sustained, recallEvery, count(messages)),
+		Method: fmt.Sprintf("%d callers append %s messages to %s conversations, with fan-outs and one redaction in "+
+			"%d. The store begins with %s messages, and a warm-up adds %s. At the end all nodes are killed.",
+			c.callers, count(c.sustained), count(c.conversations), recallEvery, count(messages),
+			count(c.sustained/warmupShare)),
 		Fill:     c.store(messages),
 		Variants: c.only((*cluster).measureLong),
 		Goals: []suite.Goal{

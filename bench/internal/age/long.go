@@ -12,39 +12,48 @@ import (
 	"tidemark/testbed/load"
 )
 
-// slowest notes the slowest call of each second. It is safe for concurrent use.
-type slowest struct {
+// warmupShare is the number of measured messages for each message of the warm-up.
+const warmupShare = 40
+
+// seconds counts the appends of each second, and notes the slowest. It is safe for concurrent use.
+type seconds struct {
 	begin   time.Time
 	mu      sync.Mutex
-	seconds []time.Duration
+	appends []float64
+	slowest []time.Duration
 }
 
-// note counts a call that ends now. One that outlasts the load belongs to its last second: it may be a stall.
-func (s *slowest) note(begun time.Time) {
+// note counts an append that ends now.
+func (s *seconds) note(begun time.Time) {
 	now := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	second := min(int(now.Sub(s.begin)/time.Second), len(s.seconds)-1)
-	s.seconds[second] = max(s.seconds[second], now.Sub(begun))
+	second := int(now.Sub(s.begin) / time.Second)
+	for len(s.appends) <= second {
+		s.appends, s.slowest = append(s.appends, 0), append(s.slowest, 0)
+	}
+	s.appends[second]++
+	s.slowest[second] = max(s.slowest[second], now.Sub(begun))
 }
 
-// measureLong appends into all conversations, with recalls.
+// measureLong appends into all conversations, with recalls. The number of messages is fixed, because the bytes that
+// compactions write for a message rise in steps as the store grows.
 func (c *cluster) measureLong(ctx context.Context) error {
 	// The caches fill first, so that the slowest call is not one of a cold start.
-	warm, err := c.fullLoad(ctx, c.warmup, c.appendAny(func(time.Time) {}))
+	warm, _, err := c.MeasureCalls(ctx, c.sustained/warmupShare, c.callers, c.appendAny(func(time.Time) {}))
 	if err != nil {
 		return fmt.Errorf("warm up: %w", err)
 	}
-	c.Say("full load for %v", c.sustained)
+	c.Say("full load for %s messages", count(c.sustained))
 	profiled := make(chan error, 1)
-	go func() { profiled <- c.profile(ctx) }()
-	calls := &slowest{begin: time.Now(), seconds: make([]time.Duration, c.sustained/time.Second)}
-	full := load.Load{Callers: c.callers, Duration: c.sustained.Truncate(time.Second)}
-	m, used, err := c.Measure(ctx, full, c.appendAny(calls.note))
+	// The profile covers about the first half of the load, so that it does not delay the kill.
+	go func() { profiled <- c.profile(ctx, max(warm.Lasted*warmupShare/2, time.Second)) }()
+	calls := &seconds{begin: time.Now()}
+	m, used, err := c.MeasureCalls(ctx, c.sustained, c.callers, c.appendAny(calls.note))
 	if err != nil {
 		return err
 	}
-	c.recordSeconds(m, calls.seconds)
+	c.recordSeconds(m, calls)
 	messages := float64(m.Calls)
 	c.RecordTime("CPU of all nodes for a message", used.Per("message", messages).Processor)
 	c.Record("written by a node for a message, with the Raft log", suite.Bytes, used.Written/clusterNodes/messages)
@@ -71,26 +80,29 @@ func (c *cluster) appendAny(acknowledged func(begun time.Time)) call {
 	}
 }
 
-func (c *cluster) recordSeconds(m load.Measured, slowest []time.Duration) {
+func (c *cluster) recordSeconds(m load.Measured, calls *seconds) {
 	rates := suite.Curve{Title: "Appends in each second", X: suite.Nanoseconds, Y: suite.Number}
 	waits := suite.Curve{Title: "Slowest append in each second", X: suite.Nanoseconds, Y: suite.Nanoseconds}
-	sixth := max(len(slowest)/6, 1)
+	whole := max(int(m.Lasted/time.Second), 1) // the rest of a second has no rate
+	sixth := max(whole/6, 1)
 	var lastSixth float64
-	for i, wait := range slowest {
+	for i, wait := range calls.slowest {
 		at := float64(time.Duration(i+1) * time.Second)
-		rates.Add(at, float64(m.Seconds[i]))
+		if i < whole {
+			rates.Add(at, calls.appends[i])
+		}
 		if wait > 0 {
 			waits.Add(at, float64(wait))
 		}
-		if i >= len(slowest)-sixth {
-			lastSixth += float64(m.Seconds[i]) / float64(sixth)
+		if i < whole && i >= whole-sixth {
+			lastSixth += calls.appends[i] / float64(sixth)
 		}
 	}
 	c.Draw(rates, waits)
 	c.Record(appendRate, suite.Number, m.PerSecond)
 	c.Record("appends/s in the last sixth of the time", suite.Number, lastSixth)
 	c.RecordTime("p99", m.Latency.P99)
-	c.Record(slowestOverP99, suite.Number, float64(slices.Max(slowest))/float64(m.Latency.P99))
+	c.Record(slowestOverP99, suite.Number, float64(slices.Max(calls.slowest))/float64(m.Latency.P99))
 }
 
 // recordTables needs the number of messages since the nodes' start. The flushes say how far the bytes can be trusted:

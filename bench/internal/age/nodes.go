@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"time"
 
 	"tidemark/bench/internal/suite"
 	"tidemark/bench/process"
@@ -51,9 +52,9 @@ func (c *cluster) debugPage(ctx context.Context, path string) ([]byte, error) {
 	return body, err
 }
 
-// profile saves a CPU profile of the first node beside the results. It takes as long as the long load.
-func (c *cluster) profile(ctx context.Context) error {
-	profile, err := c.debugPage(ctx, fmt.Sprintf("pprof/profile?seconds=%.0f", c.sustained.Seconds()))
+// profile saves a CPU profile of the first node beside the results. It takes the time d.
+func (c *cluster) profile(ctx context.Context, d time.Duration) error {
+	profile, err := c.debugPage(ctx, fmt.Sprintf("pprof/profile?seconds=%.0f", d.Seconds()))
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"tidemark/bench/system"
 	"tidemark/client"
@@ -85,6 +89,44 @@ func (t *Turn) Measure(
 	plan := t.Plan
 	plan.Load = l
 	return plan.Measure(ctx, func(ctx context.Context, _ int) error { return call(ctx) })
+}
+
+// MeasureCalls is Measure for n calls in a closed loop. Use it before a figure of size: in a fixed time, a faster build
+// writes more.
+func (t *Turn) MeasureCalls(
+	ctx context.Context, n, callers int, call func(context.Context) error,
+) (m load.Measured, used measure.Usage, err error) {
+	before, err := t.Plan.Sample(ctx)
+	if err != nil {
+		return m, used, err
+	}
+	var mu sync.Mutex
+	var started atomic.Int64
+	begin, latency := time.Now(), load.NewHistogram()
+	// Each would hand out the calls through a channel, which takes CPU time from the nodes.
+	group, calling := errgroup.WithContext(ctx)
+	for range callers {
+		group.Go(func() (err error) {
+			for err == nil && started.Add(1) <= int64(n) {
+				ctx, cancel := context.WithTimeout(calling, Patience)
+				begun := time.Now()
+				err = call(ctx)
+				took := time.Since(begun)
+				cancel()
+				mu.Lock()
+				latency.Record(took)
+				mu.Unlock()
+			}
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return m, used, err
+	}
+	m = load.Measured{Calls: int64(n), Lasted: time.Since(begin), Latency: latency.Latency()}
+	m.PerSecond = float64(n) / m.Lasted.Seconds()
+	after, err := t.Plan.Sample(ctx)
+	return m, after.Since(before), err
 }
 
 // Each calls do for 0 to n-1, with so many calls in flight. It returns the first error.
