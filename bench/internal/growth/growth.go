@@ -25,6 +25,9 @@ const (
 	pageMessages, pageBytes = 10, 256 << 10
 	// burstMessages and burstBytes bound what a node misses before it catches up. That fits into logBytes.
 	burstMessages, burstBytes = 100_000, 16 << 20
+	// roundAppends and roundBytes bound the appends for each second of --growth-round. Their number is fixed, because
+	// memory, backups and joins are measured after them.
+	roundAppends, roundBytes = 50_000, 80 << 20
 	// logBytes bounds the Raft log, so that a node that joins a large cluster receives a snapshot.
 	logBytes = "64MiB"
 )
@@ -49,7 +52,7 @@ type config struct {
 func Group(set *flag.FlagSet) func() ([]suite.Experiment, error) {
 	c := &config{}
 	set.Float64Var(&c.scale, "growth-scale", 1, "`factor` for the numbers of messages, timelines and tails")
-	set.DurationVar(&c.round, "growth-round", 3*time.Second, "how long each kind of call is measured")
+	set.DurationVar(&c.round, "growth-round", 3*time.Second, "how long reads last; it also scales the appends")
 	return func() (all []suite.Experiment, err error) {
 		for _, dimension := range []string{"payloads", "tails", "messages", "timelines"} {
 			all = append(all, c.experiment(dimension))
@@ -97,8 +100,10 @@ func (c *config) experiment(dimension string) suite.Experiment {
 	calls := load.Load{Callers: callers, Warmup: c.round / 6, Duration: c.round}
 	e := suite.Experiment{
 		Name: "growth-" + dimension,
-		Method: fmt.Sprintf("Each step has three new nodes. %d callers make each kind of call for %v, after a warm-up "+
-			"of %v. A page has %d messages.", callers, calls.Duration, calls.Warmup, page),
+		Method: fmt.Sprintf("Each step has three new nodes. %d callers read each kind of page for %v, after a warm-up "+
+			"of %v. A page has %d messages. Then they append %s messages or %.0f MiB, whichever is less, after a "+
+			"warm-up of a sixth of that.", callers, calls.Duration, calls.Warmup, page,
+			plot.Count(c.round.Seconds()*roundAppends), c.round.Seconds()*roundBytes/(1<<20)),
 		Cluster:     suite.Cluster{Nodes: nodes, Flags: []string{"--trailing-bytes", logBytes}},
 		Unpublished: dimension == "messages" || dimension == "timelines", UnpublishedBaseline: true,
 	}

@@ -129,8 +129,7 @@ func (g *step) addAny(ctx context.Context, n int) error {
 	return g.add(ctx, measure.RoundRobin(n, 1, func(int) tidemark.TimelineID { return g.anyTimeline() }))
 }
 
-func (g *step) measureCall(ctx context.Context, name string, call func(context.Context) error) error {
-	m, used, err := g.Measure(ctx, g.calls, call)
+func (g *step) recordCall(name string, m load.Measured, used measure.Usage, err error) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -143,10 +142,16 @@ func (g *step) measureCall(ctx context.Context, name string, call func(context.C
 
 // appends follows the reads, because it adds messages.
 func (g *step) appends(ctx context.Context) error {
-	return g.measureCall(ctx, appendCall, func(ctx context.Context) error {
+	call := func(ctx context.Context) error {
 		_, err := g.SDK.Append(ctx, measure.Draft(g.anyTimeline(), g.payload))
 		return err
-	})
+	}
+	n := int(g.calls.Duration.Seconds() * float64(min(roundAppends, roundBytes/g.payload)))
+	if _, _, err := g.MeasureCalls(ctx, n/6, callers, call); err != nil {
+		return fmt.Errorf("warm up: %w", err)
+	}
+	m, used, err := g.MeasureCalls(ctx, n, callers, call)
+	return g.recordCall(appendCall, m, used, err)
 }
 
 // reads measures linearizable pages on the leader.
@@ -163,13 +168,14 @@ func (g *step) reads(ctx context.Context) error {
 		}
 		return err
 	}
-	err = g.measureCall(ctx, newestPage, func(ctx context.Context) error { return read(ctx, client.Newest(g.page)) })
-	if err != nil {
+	m, used, err := g.Measure(ctx, g.calls, func(ctx context.Context) error { return read(ctx, client.Newest(g.page)) })
+	if err := g.recordCall(newestPage, m, used, err); err != nil {
 		return err
 	}
-	return g.measureCall(ctx, forwardPage, func(ctx context.Context) error {
+	m, used, err = g.Measure(ctx, g.calls, func(ctx context.Context) error {
 		return read(ctx, client.From(tidemark.SeqID(1+rand.IntN(g.each-g.page+1))))
 	})
+	return g.recordCall(forwardPage, m, used, err)
 }
 
 // memory reads the memory of the largest node, before and after a garbage collection.
