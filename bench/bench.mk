@@ -16,7 +16,7 @@ DRAW_DEVICE := go run -C bench ./cmd/device --svg ../docs/reference/benchmarks/d
 # The sizes of the page. The defaults of the single experiments would take five hours on two cores, and nobody would
 # measure again. The comparison keeps NATS, PostgreSQL and Redis, each also in its fastest form.
 PAGE_SIZES := --aged=10000000 --duration=20s --warmup=15s --plain=2m --participations=1000000 --drill=1024 \
-	--search-messages=500000 --archive-backlog=600000 --archive-rounds=3 --failover-flags=--trials=5 \
+	--search-messages=500000 --archive-rounds=3 --failover-flags=--trials=5 \
 	--rush-flags='--users 5000 --online 1250 --duration 30s --first-rate 200 --large' \
 	--systems=tidemark,nats,nats-default,redis,postgres,postgres-sync
 bench-all: ## write every table of docs/reference/benchmarks.md, in about 80 minutes; it continues where it stopped; BENCHFLAGS=flags
