@@ -120,10 +120,11 @@ func TestRestart(t *testing.T) {
 	t.Logf("appended %d messages in %v (%.0f messages/s)", messages, time.Since(begin).Round(time.Millisecond), messages/time.Since(begin).Seconds())
 	node := c.follower(cl)
 	c.waitApplied(cl, node, position, patience)
-	for name, stop := range map[string]func() error{
-		"SIGTERM": func() error { return node.Stop(testContext(t, patience)) },
-		"SIGKILL": node.Kill,
-	} {
+	for _, name := range []string{"SIGKILL", "SIGTERM"} { // the kill first, while the store has something to replay
+		stop := node.Kill
+		if name == "SIGTERM" {
+			stop = func() error { return node.Stop(testContext(t, patience)) }
+		}
 		if err := stop(); err != nil {
 			t.Fatal(err)
 		}
