@@ -196,12 +196,13 @@ test-install: ## install the binary and use the SDK from a local git host, outsi
 	go test -C deploy -vet=off -count=1 -timeout 30m -run 'TestInstall|TestPackageHas' ./cmd/release ./cmd/dist
 
 # The first line has what CI leaves out, and the tiers that it runs only after a change to their own inputs.
+# test-systemd installs what test-packages needs.
 test-long: build ## before a release: the race detector, all slow tiers, planted bugs, many seeds, fuzzing, packages, soak; takes hours
 	$(MAKE) test-race test-sizes test-web test-archive test-sdks test-c test-install test-deploy verify-bench verify-deploy
 	$(LONG) -timeout 60m -p 1 $(call tagged,long)
 	$(DEEP) go test -C bench -count=1 -timeout 30m -p 1 ./cmd/suite ./internal/peers
 	$(DEEP) $(MAKE) gates
-	$(MAKE) test-deep model sim sim-disks sim-bugs store-bugs view-bugs read-bugs device-model device-bugs sdk-bugs jepsen-bugs selftest-bugs fuzz test-packages test-systemd test-postgres test-kubernetes test-upgrade jepsen-soak
+	$(MAKE) test-deep model sim sim-disks sim-bugs store-bugs view-bugs read-bugs device-model device-bugs sdk-bugs jepsen-bugs selftest-bugs fuzz test-systemd test-packages test-postgres test-kubernetes test-upgrade jepsen-soak
 	$(MAKE) test-react test-hermes test-expo test-native
 
 coverage: ## print the statement coverage of each package by all quick tests together

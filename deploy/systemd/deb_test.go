@@ -45,7 +45,7 @@ func TestDeb(t *testing.T) {
 	}
 	m := &machine{guest: newGuest(t, image, map[string]string{
 		"tidemark_new_amd64.deb": os.Getenv("TIDEMARK_DEB"), "older.deb": os.Getenv("TIDEMARK_OLDER_DEB"),
-		"backend.pl": "testdata/backend.pl", "secure.sh": "testdata/secure.sh", "older.sh": "testdata/older.sh",
+		"backend.pl": "testdata/backend.pl", "secure.sh": "testdata/secure.sh",
 	})}
 	m.environment = unattended
 	t.Log(m.run(`systemctl --version | sed -n 1p; uname -r`))
@@ -120,19 +120,18 @@ func (m *machine) install() {
 }
 
 func (m *machine) purge() {
-	m.run("cp /usr/bin/tidemark newer; apt-get purge --yes tidemark")
+	m.run("apt-get purge --yes tidemark")
 	m.run("systemctl list-units --no-legend --state active 'tidemark*'; find /etc/systemd -name 'tidemark*'", "^$")
 	m.run("ls -d /var/lib/tidemark/data "+backups+"/*", "-full.tmb")
 	m.run("rm -r /var/lib/tidemark* /var/backups/tidemark /etc/tidemark*")
 	m.messages = nil
 }
 
+// installOlder lets the older release write and apply the deployment.
 func (m *machine) installOlder() {
-	m.run("apt-get install --yes ./older.deb")
-	m.run(": > posted; . ./older.sh; systemctl start tidemark")
-	m.await(healthy)
-	m.run("./newer deploy apply chat.yaml --yes; systemctl start " + units)
-	m.checkData("older")
+	m.environment = unattended
+	m.run("rm -r deployment; apt-get install --yes ./older.deb")
+	m.secure()
 }
 
 // secure installs the files of a deployment. Each server can read only its own.

@@ -1,7 +1,7 @@
 # The image is named after its recipe, so a change of that builds a new one.
 GUEST = $(CACHE)/systemd/$(firstword $(shell cksum deploy/systemd/image.sh))
-# The upgrade begins with the deb of this release.
-OLDER_RELEASE := 418f1f6a
+# The upgrade begins with the deb of the latest release.
+OLDER_RELEASE := $(SDK_RELEASE)
 OLDER_DIST = $(CACHE)/systemd/$(OLDER_RELEASE)
 
 .PHONY: test-systemd systemd-programs

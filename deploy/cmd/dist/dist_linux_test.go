@@ -279,5 +279,6 @@ func TestDebIsInstalledUpgradedAndRemoved(t *testing.T) {
 	}
 
 	system.run("/usr/bin/apt-get", "purge", "--yes", "tidemark")
-	system.run("/bin/sh", "-c", "! test -e /usr/bin/tidemark && ! test -e "+unit+" && test -d /var/lib/tidemark/data")
+	system.run("/bin/sh", "-c", "! test -e /usr/bin/tidemark && ! test -e /etc/tidemark/tidemark.yaml && "+
+		"! test -e "+unit+" && test -d /var/lib/tidemark/data")
 }

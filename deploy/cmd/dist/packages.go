@@ -21,11 +21,13 @@ import (
 type distribution struct {
 	// useradd is the package with that program, and zsh the directory of completions.
 	useradd, zsh string
+	// ownsSettings says that the package has the files of settings. Otherwise afterwards.sh copies them.
+	ownsSettings bool
 }
 
 var distributions = map[string]distribution{
-	"deb": {"passwd", "/usr/share/zsh/vendor-completions"},
-	"rpm": {"shadow-utils", "/usr/share/zsh/site-functions"},
+	"deb": {"passwd", "/usr/share/zsh/vendor-completions", false},
+	"rpm": {"shadow-utils", "/usr/share/zsh/site-functions", true},
 }
 
 // servers are those in front of the cluster. Each has a user, and a directory for its settings and keys.
@@ -53,8 +55,8 @@ func (r *release) writePackage(dir, format, binary string, p platform) (string, 
 		Overridables: nfpm.Overridables{
 			Contents: contents, Depends: []string{distributions[format].useradd},
 			Scripts: nfpm.Scripts{
-				PreInstall: r.packaged("preinstall.sh"), PostInstall: r.packaged("reload.sh"),
-				PreRemove: r.packaged("preremove.sh"), PostRemove: r.packaged("reload.sh"),
+				PreInstall: r.packaged("preinstall.sh"), PostInstall: r.packaged("afterwards.sh"),
+				PreRemove: r.packaged("preremove.sh"), PostRemove: r.packaged("afterwards.sh"),
 			},
 			RPM: nfpm.RPM{BuildHost: "localhost"},
 		},
@@ -79,12 +81,17 @@ func (r *release) packageContents(binary string, d distribution) (contents files
 		})
 	}
 	file := func(source, destination string) { add(files.TypeFile, source, destination, "root", "root", 0o644) }
+	settings := func(dir, name string) {
+		if d.ownsSettings {
+			add(files.TypeConfigNoReplace, r.packaged(name), dir+"/"+name, "root", "root", 0o644)
+		}
+	}
 
 	// The node's private key goes into its directory of settings.
 	add(files.TypeDir, "", "/etc/tidemark", "root", "tidemark", 0o750)
-	add(files.TypeConfigNoReplace, r.packaged("tidemark.yaml"), "/etc/tidemark/tidemark.yaml", "root", "root", 0o644)
+	settings("/etc/tidemark", "tidemark.yaml")
 	add(files.TypeDir, "", "/var/lib/tidemark", "tidemark", "tidemark", 0o750)
-	add(files.TypeConfigNoReplace, r.packaged("backup.env"), "/etc/tidemark/backup.env", "root", "root", 0o644)
+	settings("/etc/tidemark", "backup.env")
 	add(files.TypeDir, "", "/var/backups/tidemark", "tidemark", "tidemark", 0o750)
 	for _, unit := range []string{"tidemark.service", "tidemark-backup.service", "tidemark-backup.timer"} {
 		file(r.packaged(unit), "/usr/lib/systemd/system/"+unit)
@@ -92,7 +99,7 @@ func (r *release) packageContents(binary string, d distribution) (contents files
 	for _, server := range servers {
 		dir := "/etc/" + server.user
 		add(files.TypeDir, "", dir, "root", server.user, 0o750)
-		add(files.TypeConfigNoReplace, r.packaged(server.settings), dir+"/"+server.settings, "root", "root", 0o644)
+		settings(dir, server.settings)
 		file(r.packaged(server.unit), "/usr/lib/systemd/system/"+server.unit)
 	}
 	installed, err := r.installed(binary)
