@@ -117,8 +117,10 @@ type Node interface {
 	// Pause sends SIGSTOP and waits until the process has stopped. Resume sends SIGCONT.
 	Pause() error
 	Resume() error
-	// Starve lets its processes run for only a fifth of the time, as under a CPU quota, until ctx ends.
+	// Starve lets its processes run for only a fifth of the time, as under a CPU quota, until ctx ends. Slowdown is
+	// 5 meanwhile, and 1 otherwise.
 	Starve(ctx context.Context)
+	Slowdown() int
 	// Terminate sends SIGTERM and waits until the process has ended. It kills the process when ctx
 	// is done, which is an error, as is any exit status but 0.
 	Terminate(ctx context.Context) error

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"tidemark/testbed/localcluster"
@@ -27,6 +28,7 @@ type node struct {
 	// found are the arguments by which the node finds the others when it has no data.
 	found []string
 
+	starved atomic.Bool
 	// starting is held while a process is started and while Options.Inspect runs. It must be locked
 	// before mu.
 	starting sync.Mutex

@@ -237,10 +237,19 @@ func (n *node) Resume() error {
 	return err
 }
 
-// starvePeriod is that of the kernel's CPU quotas.
-const starvePeriod = 100 * time.Millisecond
+// starvePeriod is that of the kernel's CPU quotas. A starved node runs for one of its starveParts.
+const starvePeriod, starveParts = 100 * time.Millisecond, 5
+
+func (n *node) Slowdown() int {
+	if n.starved.Load() {
+		return starveParts
+	}
+	return 1
+}
 
 func (n *node) Starve(ctx context.Context) {
+	n.starved.Store(true)
+	defer n.starved.Store(false)
 	send := func(signal syscall.Signal) {
 		n.mu.Lock()
 		defer n.mu.Unlock()
@@ -248,9 +257,9 @@ func (n *node) Starve(ctx context.Context) {
 			_ = p.Signal(signal) // it may just have ended
 		}
 	}
-	for pause.For(ctx, starvePeriod/5) {
+	for pause.For(ctx, starvePeriod/starveParts) {
 		send(syscall.SIGSTOP)
-		pause.For(ctx, starvePeriod*4/5)
+		pause.For(ctx, starvePeriod-starvePeriod/starveParts)
 		send(syscall.SIGCONT)
 	}
 }

@@ -142,7 +142,7 @@ func Charts(samples []Usage) []plot.Chart {
 		}
 		peak := 0.0
 		for _, s := range samples {
-			if value := r.of(s); value > 0 {
+			if value := r.of(s); value > 0 || s.Goroutines > 0 { // the node has answered
 				line := &chart.Lines[slices.Index(nodes, s.Node)]
 				line.Points = append(line.Points, plot.Point{X: float64(s.At), Y: value})
 				peak = max(peak, value)

@@ -9,13 +9,13 @@ import (
 	"net"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
 
 	"tidemark"
 	"tidemark/client"
+	"tidemark/internal/failstop/pause"
 	"tidemark/jepsen/host"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -91,29 +91,23 @@ func readSlowly(ctx context.Context, w *World) (Harm, error) {
 	if err != nil {
 		return Harm{}, err
 	}
-	var pages atomic.Int64
 	read := func(ctx context.Context) {
-		_, err := pb.NewTimelineServiceClient(conn).Read(ctx,
-			&pb.ReadRequest{Timeline: slowTimeline, Limit: pageMessages}, grpc.WaitForReady(true))
-		if err == nil {
-			pages.Add(1)
+		for ok := true; ok; ok = pause.For(ctx, time.Second) {
+			// The node may refuse the call, and the link is too slow for the others to end.
+			_, _ = pb.NewTimelineServiceClient(conn).Read(ctx,
+				&pb.ReadRequest{Timeline: slowTimeline, Limit: pageMessages}, grpc.WaitForReady(true))
 		}
 	}
 	wait := hogging(ctx, w, func(ctx context.Context) {
 		var callers sync.WaitGroup
 		for range slowCalls {
-			callers.Go(func() { pollUntil(ctx, time.Second, time.Minute, func() bool { read(ctx); return false }) })
+			callers.Go(func() { read(ctx) })
 		}
 		callers.Wait()
 	})
-	outcome := new(string)
 	return Harm{
-		Target: string(victim.ID()), Detail: "is read slowly", Whole: without(w), Outcome: outcome,
-		Heal: func() error {
-			err := errors.Join(wait(), conn.Close())
-			*outcome = fmt.Sprintf("%d pages arrived", pages.Load())
-			return err
-		},
+		Target: string(victim.ID()), Detail: "is read slowly", Whole: without(w),
+		Heal: func() error { return errors.Join(wait(), conn.Close()) },
 	}, nil
 }
 

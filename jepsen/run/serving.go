@@ -22,8 +22,10 @@ import (
 const (
 	// lookInterval is the time between two moments for the judge, and between two appends of its caller.
 	lookInterval = 50 * time.Millisecond
-	// A question to a node takes CPU time from the load. So it is asked every second, and more often in a pause.
+	// A question to a node takes CPU time from the load. So it is asked every second, and more often in a pause, or
+	// while its log lacks more than laggingEntries.
 	calmAsking, pausedAsking = time.Second, 200 * time.Millisecond
+	laggingEntries           = 32
 	// startPatience is how long a process may open its files. It counts as up from then on, even if it says nothing.
 	startPatience = 10 * time.Second
 )
@@ -117,8 +119,11 @@ func (w *servingWatch) ask(ctx context.Context, i int) {
 	for asked := time.Now(); pause.For(ctx, pausedAsking); {
 		w.mu.Lock()
 		s, calm := w.seats[i], w.recorder.Now()-w.acknowledged < pausedAsking
+		lags := s.votes && slices.ContainsFunc(w.seats, func(other seat) bool {
+			return other.last.LastLogIndex > s.last.LastLogIndex+laggingEntries
+		})
 		w.mu.Unlock()
-		if calm && s.answered == s.pid && time.Since(asked) < calmAsking {
+		if calm && !lags && s.answered == s.pid && time.Since(asked) < calmAsking {
 			continue
 		}
 		asked = time.Now()
@@ -190,10 +195,11 @@ func (w *servingWatch) look() majority.Moment {
 
 // voter describes the node, apart from its links. leader is zero if none is known.
 func (s *seat) voter(now time.Duration, leader host.Stats) majority.Voter {
+	slowdown := time.Duration(s.node.Slowdown())
 	v := majority.Voter{
 		ID: string(s.node.ID()), Notice: majority.NoticeSilent, Leads: s.answered == s.pid && s.last.Leads,
 		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex,
-		CopyTime: s.copyTime, ApplyTime: s.applyTime,
+		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown,
 	}
 	switch {
 	case s.pid == 0:

@@ -12,6 +12,7 @@ import (
 
 type namedNode struct{ host.Node }
 
+func (namedNode) Slowdown() int   { return 1 }
 func (namedNode) ID() host.NodeID { return "n1" }
 
 func TestWhenAProcessCountsAsUp(t *testing.T) {
