@@ -27,6 +27,8 @@ type scale struct {
 
 func (r *room) isChannel() bool { return r.id == channel || r.outgrown }
 
+func (r *room) isSubscriber(u user) bool { return r.isChannel() && r.members[u].role == tidemark.Reader }
+
 // outgrow follows a join. A hook that is behind may take the last messages that have reached nobody for posts.
 func (r *room) outgrow() {
 	if !r.mayOutgrow || len(r.members) <= smallRoom {
@@ -63,7 +65,8 @@ func (r *room) reaches(e *entry, u user) bool {
 	case e.quiet:
 		target := r.at(e.reaction.Target)
 		isAuthor := target.isBy(u) || target.revises != 0 // see hasUnsureAuthor
-		return first <= e.reaction.Target && (e.isBy(u) || isAuthor && !slices.Contains(e.blockers, u))
+		mayLearnSender := !r.isSubscriber(u) && !slices.Contains(e.blockers, u)
+		return first <= e.reaction.Target && (e.isBy(u) || isAuthor && mayLearnSender)
 	case r.isChannel():
 		return slices.Contains(message.recipients, u) || message.names(u) && message.isUnreadTo(u)
 	}
