@@ -156,7 +156,7 @@ func (s *site) takeTagsMark(w *world, r *room, u user, first seqID, marks []seqI
 }
 
 // takeImport returns the number of new entries. History never goes behind a live entry, or into a room that was deleted
-// or has a lifetime. What an erased user has written only goes into a new one.
+// or has a lifetime. The messages and reactions of an erased user are left out.
 func (ref *reference) takeImport(r *room, x *export) int {
 	before := r.last()
 	if r.wasDeleted && (before > 0 || !r.exists) || before > r.imported || r.lifetime > 0 {
@@ -168,9 +168,11 @@ func (ref *reference) takeImport(r *room, x *export) int {
 			next = i + 1
 		}
 	}
-	for _, e := range x.messages[next:] {
-		if before == 0 || !ref.erased[user(e.sender)] {
-			r.addImported(&e)
+	for i := next; i < len(x.messages); i++ {
+		if e := &x.messages[i]; !ref.erased[user(e.sender)] {
+			// The source drops these reactions too. A later import would add them once their user has signed up again.
+			e.reactions = slices.DeleteFunc(e.reactions, func(g staging.Reaction) bool { return ref.erased[user(g.User)] })
+			r.addImported(e)
 		}
 	}
 	r.imported = r.last()
@@ -178,12 +180,26 @@ func (ref *reference) takeImport(r *room, x *export) int {
 	return int(r.last() - before)
 }
 
-// addImported adds a message and its reactions. A reply whose root is gone joins the main line.
+// importedRoot returns the thread of a new reply. It adds a placeholder if neither a root nor a reply is left of that.
+func (r *room) importedRoot(id tidemark.MessageID) seqID {
+	placeholder := staging.PlaceholderID(id)
+	for _, seq := range r.messages(r.first) {
+		for _, root := range []seqID{seq, r.at(seq).thread} {
+			if root != 0 && (r.at(root).id == id || r.at(root).id == placeholder) {
+				return root
+			}
+		}
+	}
+	r.entries = append(r.entries, entry{id: placeholder, text: "The first message of this thread is not available."})
+	return r.last()
+}
+
+// addImported adds a message and its reactions.
 func (r *room) addImported(x *exported) {
 	e := x.entry
-	if root := r.find(x.root); x.root != "" && root >= r.first {
-		e.thread = root
-		e.tags = append([]string{tidemark.ThreadTag(root)}, e.tags...)
+	if x.root != "" {
+		e.thread = r.importedRoot(x.root)
+		e.tags = append([]string{tidemark.ThreadTag(e.thread)}, e.tags...)
 	}
 	r.entries = append(r.entries, e)
 	r.noteUnread(r.last())
@@ -199,8 +215,8 @@ func (r *room) addImported(x *exported) {
 // takeImportedMembers returns the number of joins. An import may leave out a member if it cannot tell why that one is
 // missing. It never undoes what the cluster has decided.
 func (s *site) takeImportedMembers(w *world, r *room, x *export, changes []client.Change) (joins int) {
-	// An empty room gets its members even if its lifetime leaves out all messages.
-	isOurs := r.imported > 0 || r.last() == 0 && r.lifetime > 0
+	// An empty room gets its members even if a lifetime or an erasure leaves out all messages.
+	isOurs := r.imported > 0 || r.last() == 0 && r.exists
 	for _, c := range changes {
 		if c.Kind != tidemark.ChangeParticipant {
 			continue
