@@ -38,8 +38,8 @@ type movedTimeline struct {
 	change tidemark.ParticipantChange
 	// checked says that the source was compared, and labelled that it was written.
 	checked, labelled bool
-	// hasMessages says that the stage has some, and hasExpired that a lifetime has left some out.
-	hasMessages, hasExpired bool
+	// hasMessages says that the stage has some, and hasLeftOut that a lifetime or an erasure has left old ones out.
+	hasMessages, hasLeftOut bool
 	// otherNames says that the timeline has one of them from another sender.
 	otherNames bool
 
@@ -162,7 +162,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 func (t *movedTimeline) taken() bool {
 	unrelated := t.found.Last > 0 && sourceOf(&t.found) == "" && t.found.Attributes[versionAttribute] == "" &&
 		!wasTrimmed(&t.found) && t.spots.least == 0
-	return t.keepsTimes && t.ours == 0 && (t.rejected > 0 || t.hasExpired && unrelated)
+	return t.keepsTimes && t.ours == 0 && (t.rejected > 0 || t.hasLeftOut && unrelated)
 }
 
 func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry) error {
@@ -224,7 +224,7 @@ func (t *movedTimeline) withoutExpired(ctx context.Context, batch []*staging.Ent
 		case err != nil:
 			return nil, err
 		case expired:
-			t.hasExpired = true
+			t.hasLeftOut = true
 		default:
 			left = append(left, e)
 		}
