@@ -140,10 +140,13 @@ func (b *Budget) fits(kind Kind, own, n int64) bool {
 
 // follow sizes the pools for what the accounts leave, and begins to watch for slow connections if that is due.
 func (b *Budget) follow() {
-	step := b.size / steps
-	if b.Charged()/step == b.level.Load() {
-		return
+	// A charge that comes during a resize may still see the old level, and leave it to that resize.
+	for step := b.size / steps; b.Charged()/step != b.level.Load(); {
+		b.resize(step)
 	}
+}
+
+func (b *Budget) resize(step int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	level := b.Charged() / step

@@ -1,6 +1,7 @@
 package overload
 
 import (
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -89,5 +90,22 @@ func TestSlowConnectionsLeaveOthersMoreThanOneMessage(t *testing.T) {
 		if !a.tryReserve(mib, false) {
 			t.Errorf("read %d waits", i+1)
 		}
+	}
+}
+
+// The pools must not stay small because the last release met another call's resize.
+func TestPoolsFollowConcurrentCharges(t *testing.T) {
+	b := NewBudget(DefaultBudget, Shares{})
+	accounts := []*Account{b.Open(nil), b.Open(nil)}
+	for round := range 20_000 {
+		accounts[0].Add(Unsent, DefaultBudget/steps)
+		var both sync.WaitGroup
+		both.Go(func() { accounts[0].Add(Unsent, -DefaultBudget/steps) })
+		accounts[1].Add(Unsent, DefaultBudget/steps)
+		both.Wait()
+		if level := b.level.Load(); level != 1 {
+			t.Fatalf("after round %d the pools are sized for %d steps, and one is charged", round, level)
+		}
+		accounts[1].Add(Unsent, -DefaultBudget/steps)
 	}
 }
