@@ -35,7 +35,7 @@ type log struct {
 	// reading is held for reading while an entry is read from the backend, and by scrub.
 	reading sync.RWMutex
 	// mu guards the fields below. first and last are 0 while the log is empty; sum is the checksum
-	// of entry last.
+	// of entry last. A deletion also holds it while the cache forgets, because GetLog asks the cache first.
 	mu          sync.RWMutex
 	first, last uint64
 	sum         uint32

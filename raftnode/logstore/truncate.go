@@ -61,8 +61,8 @@ func (l *log) deletePrefix(to uint64) (unused []string, err error) {
 			}
 			l.mu.Lock()
 			l.first = end + 1
-			l.mu.Unlock()
 			l.cache.forgetTo(end)
+			l.mu.Unlock()
 			paths, err := l.inner.cutPrefix(first, end)
 			unused = append(unused, paths...)
 			return err
@@ -106,8 +106,8 @@ func (l *log) deleteSuffix(from uint64) error {
 		}
 		l.mu.Lock()
 		l.last, l.sum = from-1, t.sum
-		l.mu.Unlock()
 		l.cache.forgetFrom(from)
+		l.mu.Unlock()
 		return l.inner.DeleteRange(from, last)
 	})
 }
@@ -124,8 +124,8 @@ func (l *log) drop(what string) error {
 		}
 		l.mu.Lock()
 		l.first, l.last, l.sum = 0, 0, 0
-		l.mu.Unlock()
 		l.cache.forgetFrom(0)
+		l.mu.Unlock()
 		return l.inner.DeleteRange(first, last)
 	})
 }

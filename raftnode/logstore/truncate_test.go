@@ -3,6 +3,7 @@ package logstore
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"testing"
 )
@@ -59,6 +60,36 @@ func TestWritesDoNotWaitForTheRemovalOfSegments(t *testing.T) {
 	for _, o := range []Options{o, crashed} {
 		if left := segmentFiles(t, o); left > 3 || before < 6 {
 			t.Errorf("%s has %d segments of %d", o.Dir, left, before)
+		}
+	}
+}
+
+// GetLog asks the cache first. Nobody may learn of a deletion while the cache still has its entries.
+func TestBoundsAndCacheChangeTogether(t *testing.T) {
+	t.Parallel()
+	for name, remove := range map[string]func(*Store) error{
+		"prefix": func(s *Store) error { return s.Log().DeleteRange(1, 3) },
+		"suffix": func(s *Store) error { return s.Log().DeleteRange(5, 6) },
+		"all":    func(s *Store) error { _, err := s.SnapshotInstalled(9, 1); return err },
+	} {
+		o := testOptions(t, WAL)
+		o.Durable = func() uint64 { return map[string]uint64{"prefix": 3, "all": 9}[name] }
+		s := mustOpen(t, o)
+		mustAppend(t, s, 1, 6, 1)
+		cache, removed := &s.log.cache.mu, make(chan error)
+		cache.RLock()
+		go func() { removed <- remove(s) }()
+		for cache.TryRLock() { // until the deletion waits for the cache
+			cache.RUnlock()
+			runtime.Gosched()
+		}
+		if s.log.mu.TryLock() {
+			t.Errorf("%s: the log has %d to %d, and the cache still has all", name, s.log.first, s.log.last)
+			s.log.mu.Unlock()
+		}
+		cache.RUnlock()
+		if err := <-removed; err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
