@@ -113,6 +113,20 @@ var dialogStories = map[string]func(*world){
 		w.settle()
 		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 2, UnreadDialogs: 2, BadgeDialogs: 2})
 	},
+	"a-reminder-outlasts-an-earlier-hide": func(w *world) {
+		w.withDialogs()
+		w.cluster.logs[group].first = 2 // no message is left, so the hide raises only the cluster's floor
+		w.news = []*pb.GatewayFrame{dialogsChanged(false)}
+		w.settle()
+		w.has(group, "floor=2")
+		w.disconnect()
+		w.do(input{Do: "hide", Timeline: group})
+		w.update(group, DialogUpdate{MarkedUnread: new(true)})
+		w.restart()
+		w.settle()
+		w.checkDialogs()
+		w.has(group, "marked")
+	},
 	"the-cluster-ends-a-mute": func(w *world) {
 		w.withDialogs()
 		w.update(second, DialogUpdate{Muted: new(true), MutedUntilMillis: 1}) // it changes nothing, so no sync has it

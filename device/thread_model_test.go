@@ -122,7 +122,8 @@ func (m *model) tellCleared(l *modelLog, said map[string]string) {
 
 func (m *model) clear(l *modelLog, u *pb.DialogUpdate) {
 	if !l.removed {
-		for reader, floor := range map[string]uint64{me: u.FloorSeqId, hiddenReader: u.HideBeforeSeqId} {
+		floors := map[string]uint64{me: max(u.FloorSeqId, u.HideBeforeSeqId), hiddenReader: u.HideBeforeSeqId}
+		for reader, floor := range floors {
 			c := l.cursors[reader]
 			c.floor = max(c.floor, min(floor, l.last()+1))
 			c.marked = c.marked && c.floor == l.cursors[reader].floor

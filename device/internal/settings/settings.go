@@ -149,8 +149,10 @@ func RequestOf(u record.DialogUpdate, id string) *pb.DialogUpdate {
 }
 
 // MayUpdate holds settings back behind what the user did earlier and would undo them: a mark ends a reminder.
+// A hide can end one too. It raises the cluster's floor even if the conversation shows nothing.
 func (s *Settings) MayUpdate(t *ledger.Timeline) bool {
-	return !t.Unsettable && !t.HasUnsentMarks() && s.outbox.QueuedMute(t).IsZero() && !s.link.AwaitsSync()
+	waits := t.HasUnsentMarks() || t.Hiding && !t.Unackable
+	return !t.Unsettable && !waits && s.outbox.QueuedMute(t).IsZero() && !s.link.AwaitsSync()
 }
 
 // Send sends the unsent settings of some timelines.

@@ -1149,18 +1149,19 @@ attributes:a,direct:d,hiddenBefore:l=0}=this.#i(e);Object.assign(e,{muted:t,mute
 markedUnread:o,direct:d});let c=B(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
 this.ledger.isSynced(e)&&!e.left;let h=Math.max(e.hiddenAt??0,l),p=h>(e.revived??0)&&(h>=j(e)||this.ledger.account.terms),
 y=h>=e.floor&&!!e.clearedIds?.includes(e.newest?.message_id??"");e.hidden=e.unread===0&&(y||p&&u(e.newest)<=(e.hiddenTo??
-0))||void 0}mayUpdate(e){return!this.link.awaitsSync()&&!e.unsettable&&!$e(e)&&!this.outbox.queuedMute(e)}updateDialogs(e){
-let t=e.slice(0,Bh).map(n=>[n,n.unsent]);for(let[n,o]of t)this.link.attempt(n,{settings:o});let i=qi(e),r={user:this.ledger.
-config.user,partial_success:!0,updates:t.map(([n,o])=>Ml(n.id,o))};this.link.ask("ack read",{update_dialogs:r},({update_dialogs:n,
-problem:o})=>{if(!n&&I(o))return this.link.pauseOutbox(o);for(let[a,d]of t){let l=o?.title??n?.failed?.find(c=>c.timeline===
-a.id)?.error?.reason;this.ledger.change(a.id)!==a||l&&!i(a.id)||this.#n(a,d,l)}})}#s(e,t){let{markedUnread:i,mutedUntilMillis:r,
-settingsVersion:n=0}=e.dialog??{};i||r||t.mutedUntilMillis?this.link.resync():e.dialog={...e.dialog,settingsVersion:n+1}}#n(e,t,i){
-if(!i&&Rr(e.dialog,t)&&this.#s(e,t),i?this.ledger.emit({kind:"refused",timeline:e.id,reason:i}):e.dialog=Pe(e.dialog,t),
-!i&&t.mutedUntilMillis&&(this.link.resync(),t.mutedUntilMillis<=this.ledger.now&&(e.dialog=Pe(e.dialog,{muted:!1}))),i===
-"PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=_i(e.unsent,i&&t.attributes?{attributes:t.attributes}:t)}};function Ml(s,e){
-let t=e.notificationLevel&&fs[e.notificationLevel];return{...t?{notification_level:t}:{muted:e.muted},timeline:s,pinned:e.
-pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).toISOString():void 0,set_attributes:Pe(
-{},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(i=>!e.attributes[i]).sort(W)}}var Ol=1024,Mn=s=>!!s.bytes||s.intervals.length===0,On=s=>s.reduce((e,t)=>e+Ze(t.timeline??"",0).length+JSON.stringify(t).
+0))||void 0}mayUpdate(e){let t=$e(e)||!!e.hiding&&!e.unackable;return!this.link.awaitsSync()&&!e.unsettable&&!t&&!this.outbox.
+queuedMute(e)}updateDialogs(e){let t=e.slice(0,Bh).map(n=>[n,n.unsent]);for(let[n,o]of t)this.link.attempt(n,{settings:o});
+let i=qi(e),r={user:this.ledger.config.user,partial_success:!0,updates:t.map(([n,o])=>Ml(n.id,o))};this.link.ask("ack re\
+ad",{update_dialogs:r},({update_dialogs:n,problem:o})=>{if(!n&&I(o))return this.link.pauseOutbox(o);for(let[a,d]of t){let l=o?.
+title??n?.failed?.find(c=>c.timeline===a.id)?.error?.reason;this.ledger.change(a.id)!==a||l&&!i(a.id)||this.#n(a,d,l)}})}#s(e,t){
+let{markedUnread:i,mutedUntilMillis:r,settingsVersion:n=0}=e.dialog??{};i||r||t.mutedUntilMillis?this.link.resync():e.dialog=
+{...e.dialog,settingsVersion:n+1}}#n(e,t,i){if(!i&&Rr(e.dialog,t)&&this.#s(e,t),i?this.ledger.emit({kind:"refused",timeline:e.
+id,reason:i}):e.dialog=Pe(e.dialog,t),!i&&t.mutedUntilMillis&&(this.link.resync(),t.mutedUntilMillis<=this.ledger.now&&(e.
+dialog=Pe(e.dialog,{muted:!1}))),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=_i(e.unsent,i&&t.attributes?{attributes:t.
+attributes}:t)}};function Ml(s,e){let t=e.notificationLevel&&fs[e.notificationLevel];return{...t?{notification_level:t}:
+{muted:e.muted},timeline:s,pinned:e.pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).
+toISOString():void 0,set_attributes:Pe({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(i=>!e.attributes[i]).
+sort(W)}}var Ol=1024,Mn=s=>!!s.bytes||s.intervals.length===0,On=s=>s.reduce((e,t)=>e+Ze(t.timeline??"",0).length+JSON.stringify(t).
 length,0);async function Sn(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Ol){let o=await s.scan(Ze(e,n),
 Ze(e,Math.min(r.last,n+Ol-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Sl(s,e,t){let i=e.saved?.intervals??
 [];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(R).reduce(

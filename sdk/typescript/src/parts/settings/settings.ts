@@ -109,9 +109,13 @@ export class Settings {
     t.hidden = (t.unread === 0 && (awaited || (lasts && seqOf(t.newest) <= (t.hiddenTo ?? 0)))) || undefined;
   }
 
-  /** Holds settings back behind what the user did earlier and would undo them: a mark ends a reminder. */
+  /**
+   * Holds settings back behind what the user did earlier and would undo them: a mark ends a reminder. A hide can end
+   * one too. It raises the cluster's floor even if the conversation shows nothing.
+   */
   mayUpdate(t: Tracked): boolean {
-    return !this.link.awaitsSync() && !t.unsettable && !hasUnsentMarks(t) && !this.outbox.queuedMute(t);
+    const waits = hasUnsentMarks(t) || (!!t.hiding && !t.unackable);
+    return !this.link.awaitsSync() && !t.unsettable && !waits && !this.outbox.queuedMute(t);
   }
 
   /** Sends what the user has changed. */
