@@ -288,6 +288,9 @@ func changeOffline(w *world) bool {
 	p.start(w)
 	await(func() error { return p.hasSent(r) })
 	for _, c := range changes {
+		if c.floor > 0 { // this one raises the floor, and ends the reminders before it
+			break
+		}
 		r.clearByHide(p.user, c) // the phone sends a hide before a reminder
 	}
 	for _, c := range changes {
