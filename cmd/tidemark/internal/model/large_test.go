@@ -27,7 +27,9 @@ type scale struct {
 
 func (r *room) isChannel() bool { return r.id == channel || r.outgrown }
 
-func (r *room) isSubscriber(u user) bool { return r.isChannel() && r.members[u].role == tidemark.Reader }
+func (r *room) isSubscriber(u user) bool {
+	return r.isChannel() && r.members[u].role == tidemark.Reader
+}
 
 // outgrow follows a join. A hook that is behind may take the last messages that have reached nobody for posts.
 func (r *room) outgrow() {
