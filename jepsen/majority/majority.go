@@ -1,9 +1,9 @@
 // Package majority judges the promise that a majority that is up serves:
 //
 //	If a majority of the voters runs and can reach each other, appends succeed within two seconds after a lost
-//	leader is noticed, plus the time for the fittest voter to copy and apply what it lacks. Nothing that is left
-//	to apply holds up a vote or a copy. Excepted is a majority that needs a voter which missed a change of
-//	membership, installs a snapshot, or runs 0.6.
+//	leader is noticed, plus the time for those voters to copy what they lack, and for the fittest one to apply it.
+//	Nothing that is left to apply holds up a vote or a copy. Excepted is a majority that needs a voter which missed
+//	a change of membership, installs a snapshot, or runs 0.6.
 //
 // A caller tries to append all the time, looks at the cluster many times a second, and passes each look to a Judge.
 // The package has no clock and imports nothing from the module, so it can judge real processes as well as simulated
@@ -68,9 +68,14 @@ type Voter struct {
 	CopyTime, ApplyTime time.Duration
 }
 
+// copying returns how long the voter needs to copy the log up to an index.
+func (v *Voter) copying(index uint64) time.Duration {
+	return time.Duration(index-min(index, v.Stored)) * v.CopyTime
+}
+
 // lacks returns how long the voter needs to copy and apply the log up to an index.
 func (v *Voter) lacks(index uint64) time.Duration {
-	return time.Duration(index-min(index, v.Stored))*v.CopyTime + time.Duration(index-min(index, v.Applied))*v.ApplyTime
+	return v.copying(index) + time.Duration(index-min(index, v.Applied))*v.ApplyTime
 }
 
 // Moment is one look at the cluster. All times count from the same beginning.
@@ -107,9 +112,10 @@ func (m *Moment) connected(set uint) bool {
 	return true
 }
 
-// fittest returns the least time in which a voter of a set can have applied the longest log.
-func (m *Moment) fittest(set uint) time.Duration {
+// lacking returns the least time in which all voters of a set can have stored the longest log, and one has applied it.
+func (m *Moment) lacking(set uint) time.Duration {
 	var longest uint64
+	var copying time.Duration
 	var lacks []time.Duration
 	for i, v := range m.Voters {
 		if set&(1<<i) != 0 || (v.Leads && v.State != Down) {
@@ -119,9 +125,10 @@ func (m *Moment) fittest(set uint) time.Duration {
 	for i := range m.Voters {
 		if set&(1<<i) != 0 {
 			lacks = append(lacks, m.Voters[i].lacks(longest))
+			copying = max(copying, m.Voters[i].copying(longest))
 		}
 	}
-	return slices.Min(lacks)
+	return max(slices.Min(lacks), copying)
 }
 
 func (m *Moment) describe(set uint) string {
@@ -155,14 +162,14 @@ func (v Verdict) String() string {
 		}
 	}
 	return fmt.Sprintf("a majority was up for %v; %d pauses, %d violations; "+
-		"the longest with a majority took %.1fs, and its fittest voter lacked %.1fs",
+		"the longest with a majority took %.1fs, with %.1fs of log to copy and apply",
 		v.Judged.Round(time.Second), len(v.Pauses), len(v.Violations), worst.Up.Seconds(), worst.Lacked.Seconds())
 }
 
 // Pause is a time in which no append succeeded.
 type Pause struct {
 	From, Length time.Duration
-	// Up is the longest part of it in which one majority was up, and Lacked what that one's fittest voter lacked.
+	// Up is the longest part of it in which one majority was up, and Lacked what that one had to copy and apply.
 	Up, Lacked time.Duration
 }
 
@@ -185,16 +192,18 @@ type Judge struct {
 // tenure is the time for which one majority has been up.
 type tenure struct {
 	since time.Duration
-	// lacked is the most that its fittest voter has lacked since the last acknowledgement.
+	// lacked is the most that it had to copy and apply since the last acknowledgement.
 	lacked time.Duration
 }
 
 // debt is an entry that a leader had at some time, and a follower has yet to store.
 type debt struct {
-	leader   int
-	index    uint64
-	due      time.Duration
-	reported bool
+	leader int
+	index  uint64
+	// since is when it began, with so many entries to copy. copyTime is the highest since then.
+	since, copyTime time.Duration
+	entries         uint64
+	reported        bool
 }
 
 // Observe judges the next moment. It keeps m.Voters.
@@ -253,7 +262,7 @@ func (j *Judge) judgePause(m *Moment) {
 		if m.Acknowledged != j.last.Acknowledged {
 			t.lacked = 0
 		}
-		t.lacked = max(t.lacked, m.fittest(set))
+		t.lacked = max(t.lacked, m.lacking(set))
 		if up := m.At - max(m.Acknowledged, t.since); up > j.pause.Up {
 			j.pause.Up, j.pause.Lacked = up, t.lacked
 		}
@@ -262,7 +271,7 @@ func (j *Judge) judgePause(m *Moment) {
 			j.reported = m.Acknowledged
 			j.Violations = append(j.Violations, fmt.Errorf(
 				"no append succeeded from %v to %v; a lost leader had to be noticed by %v, "+
-					"the fittest voter lacked %v, and this majority was up since %v: %s",
+					"copying and applying needed %v, and this majority was up since %v: %s",
 				m.Acknowledged, m.At, from, t.lacked, t.since, m.describe(set)))
 		}
 	}
@@ -287,9 +296,10 @@ func (j *Judge) judgeCopies(m *Moment) {
 		switch d := j.copies[i]; {
 		case d == nil || d.leader != leader || v.Stored >= d.index:
 			index := m.Voters[leader].Stored
-			copying := time.Duration(index-min(index, v.Stored)) * v.CopyTime
-			j.copies[i] = &debt{leader: leader, index: index, due: m.At + NoticeSilent + Bound + copying}
-		case m.At > d.due && !d.reported:
+			j.copies[i] = &debt{leader: leader, index: index, since: m.At, entries: index - min(index, v.Stored)}
+		case v.CopyTime > d.copyTime:
+			d.copyTime = v.CopyTime
+		case m.At > d.since+NoticeSilent+Bound+time.Duration(d.entries)*d.copyTime && !d.reported:
 			d.reported = true
 			j.Violations = append(j.Violations, fmt.Errorf(
 				"at %v a follower with a backlog has yet to store entry %d: %s",

@@ -64,7 +64,7 @@ type run struct {
 	// usage has the samples of a long run, and waited is how long it waited for nodes without faults.
 	usage  []leak.Usage
 	waited time.Duration
-	// serving is what the pauses of a long run came to.
+	// serving is the judge's verdict on the pauses of a long run.
 	serving majority.Verdict
 }
 

@@ -33,6 +33,8 @@ func (r *run) startSelftest(ctx context.Context, clients *sync.WaitGroup) error 
 	if r.Long {
 		// After hours of load, a member that stalls for some minutes must not cost the verdict.
 		flags = append(flags, "--wait", "10m")
+		// No fault lasts that long, so this also bounds what package majority excepts, or allows for a backlog.
+		flags = append(flags, "--max-pause", "30s")
 	}
 	process, err := r.host.StartSelftest(flags...)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"sync"
@@ -23,9 +24,10 @@ const (
 	// lookInterval is the time between two moments for the judge, and between two appends of its caller.
 	lookInterval = 50 * time.Millisecond
 	// A question to a node takes CPU time from the load. So it is asked every second, and more often in a pause, or
-	// while its log lacks more than laggingEntries.
+	// while its log lacks more than manyEntries.
 	calmAsking, pausedAsking = time.Second, 200 * time.Millisecond
-	laggingEntries           = 32
+	// manyEntries are also enough for a mean.
+	manyEntries = 32
 	// startPatience is how long a process may open its files. It counts as up from then on, even if it says nothing.
 	startPatience = 10 * time.Second
 )
@@ -52,7 +54,7 @@ type seat struct {
 	first, last host.Stats
 	answered    int
 	installs    bool
-	// copyTime and applyTime are the means for one entry, in the last process that has had any.
+	// copyTime and applyTime are the means for one entry, of the last process that has had many without starving.
 	copyTime, applyTime time.Duration
 }
 
@@ -73,13 +75,21 @@ func (r *run) watchServing(ctx context.Context) error {
 		asking.Go(func() { w.ask(ctx, i) })
 	}
 	var judge majority.Judge
-	for pause.For(ctx, lookInterval) {
+	began := r.recorder.Now()
+	for goesOn := true; goesOn; {
+		goesOn = pause.For(ctx, lookInterval)
 		m := w.look()
+		if !goesOn && m.Acknowledged > 0 {
+			m.Acknowledged = m.At // lists a pause that has not ended
+		}
 		if judge.Observe(m); m.At-m.Acknowledged > majority.ShortPause && err == nil {
 			err = json.NewEncoder(file).Encode(m)
 		}
 	}
 	r.serving = judge.Verdict
+	if watched := r.recorder.Now() - began; judge.Judged < watched/2 {
+		err = errors.Join(err, fmt.Errorf("only %v of %v were judged", judge.Judged, watched))
+	}
 	for _, violation := range judge.Violations {
 		r.troubles.note(majority.Check, "cluster", violation)
 	}
@@ -120,7 +130,7 @@ func (w *servingWatch) ask(ctx context.Context, i int) {
 		w.mu.Lock()
 		s, calm := w.seats[i], w.recorder.Now()-w.acknowledged < pausedAsking
 		lags := s.votes && slices.ContainsFunc(w.seats, func(other seat) bool {
-			return other.last.LastLogIndex > s.last.LastLogIndex+laggingEntries
+			return other.last.LastLogIndex > s.last.LastLogIndex+manyEntries
 		})
 		w.mu.Unlock()
 		if calm && !lags && s.answered == s.pid && time.Since(asked) < calmAsking {
@@ -145,14 +155,14 @@ func (w *servingWatch) ask(ctx context.Context, i int) {
 func (s *seat) note(pid int, stats host.Stats) {
 	s.installs = pid == s.answered &&
 		(stats.SnapshotBytes != s.last.SnapshotBytes || stats.SnapshotsInstalled != s.last.SnapshotsInstalled)
-	if pid != s.answered || s.installs {
+	if pid != s.answered || s.installs || s.node.Slowdown() > 1 {
 		s.first = stats
 	}
 	s.last, s.answered = stats, pid
-	if stats.LastLogIndex > s.first.LastLogIndex {
+	if stats.LastLogIndex >= s.first.LastLogIndex+manyEntries {
 		s.copyTime = (stats.Copying - s.first.Copying) / time.Duration(stats.LastLogIndex-s.first.LastLogIndex)
 	}
-	if stats.AppliedIndex > s.first.AppliedIndex {
+	if stats.AppliedIndex >= s.first.AppliedIndex+manyEntries && stats.Applying > s.first.Applying {
 		s.applyTime = (stats.Applying - s.first.Applying) / time.Duration(stats.AppliedIndex-s.first.AppliedIndex)
 	}
 }
@@ -185,7 +195,7 @@ func (w *servingWatch) look() majority.Moment {
 				v.Notice = majority.NoticeSilent // nobody may hear that its port refuses
 			}
 		}
-		// The winner of an election says so only when it serves.
+		// A node may have won an election since its last answer.
 		alone := v.Reaches&(v.Reaches-1) == 0
 		v.Leads = v.Leads || !leader.Leads && (v.State == majority.Down || alone)
 		m.Voters = append(m.Voters, v)

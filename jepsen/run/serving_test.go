@@ -42,14 +42,15 @@ func TestWhenAProcessCountsAsUp(t *testing.T) {
 
 // The counters of a process begin at 0, but its indexes do not.
 func TestTimesOfAnEntryOutlastARestart(t *testing.T) {
-	var s seat
+	s := seat{node: namedNode{}}
 	s.note(1, host.Stats{LastLogIndex: 100, AppliedIndex: 100, Copying: time.Hour, Applying: time.Hour})
-	s.note(1, host.Stats{LastLogIndex: 120, AppliedIndex: 110, Copying: time.Hour + time.Second, Applying: time.Hour + time.Second})
-	s.note(2, host.Stats{LastLogIndex: 120, AppliedIndex: 50})
+	s.note(1, host.Stats{LastLogIndex: 300, AppliedIndex: 200, Copying: time.Hour + 10*time.Second, Applying: time.Hour + 10*time.Second})
+	s.note(2, host.Stats{LastLogIndex: 300, AppliedIndex: 50})
+	s.note(2, host.Stats{LastLogIndex: 300, AppliedIndex: 90}) // the time of a batch is counted after its index
 	if s.copyTime != 50*time.Millisecond || s.applyTime != 100*time.Millisecond {
 		t.Errorf("an entry takes %v to copy and %v to apply", s.copyTime, s.applyTime)
 	}
-	if s.note(2, host.Stats{LastLogIndex: 120, AppliedIndex: 55, Applying: time.Second}); s.applyTime != 200*time.Millisecond {
+	if s.note(2, host.Stats{LastLogIndex: 300, AppliedIndex: 100, Applying: 10 * time.Second}); s.applyTime != 200*time.Millisecond {
 		t.Errorf("the new process takes %v to apply an entry", s.applyTime)
 	}
 }
