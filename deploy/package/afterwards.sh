@@ -6,9 +6,10 @@ set -e
 # own file. Only dpkg passes these two words; rpm owns the files, and never asks.
 for file in tidemark/tidemark.yaml tidemark/backup.env tidemark-gateway/gateway.yaml tidemark-search/search.env \
 	tidemark-hooks/backend.env; do
-	case "$1" in
-	configure) [ -e "/etc/$file" ] || install -m 644 "/usr/share/tidemark/deploy/package/${file#*/}" "/etc/$file" ;;
-	purge) rm -f "/etc/$file" ;;
+	case "$1:$2" in # $2 is the version before an upgrade
+	configure:) [ -e "/etc/$file" ] || [ -L "/etc/$file" ] ||
+		install -m 644 "/usr/share/tidemark/deploy/package/${file#*/}" "/etc/$file" ;;
+	purge:*) rm -f "/etc/$file" ;;
 	esac
 done
 if [ -d /run/systemd/system ]; then
