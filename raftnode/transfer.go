@@ -85,7 +85,7 @@ func (l *leadership) transferTo(ctx context.Context, id string) (string, error) 
 		}
 		return "", err
 	}
-	return l.awaitSuccessor(ctx)
+	return l.awaitSuccessor(ctx, term)
 }
 
 // chooseSuccessor returns the voter id, or the one that has applied the most if id is empty. The voter
@@ -260,8 +260,8 @@ func (l *leadership) awaitLog(ctx context.Context, target raft.Server) error {
 	}
 }
 
-// awaitSuccessor waits until this node knows the new leader.
-func (l *leadership) awaitSuccessor(ctx context.Context) (string, error) {
+// awaitSuccessor waits until this node knows the leader after a term. If the successor fails, that may be this node.
+func (l *leadership) awaitSuccessor(ctx context.Context, term uint64) (string, error) {
 	limit := time.NewTimer(l.transferLimit())
 	defer limit.Stop()
 	for {
@@ -269,6 +269,9 @@ func (l *leadership) awaitSuccessor(ctx context.Context) (string, error) {
 		l.leader.kick()
 		if leader, ok := l.leader.known(); ok && leader.ID != l.cfg.NodeID {
 			return leader.ID, nil
+		}
+		if now := l.raft.CurrentTerm(); now > term && l.Leads(now) {
+			return "", fmt.Errorf("%w: the successor has lost its election to this node", tidemark.ErrMemberNotReady)
 		}
 		select {
 		case <-changed:

@@ -107,3 +107,19 @@ func testTransferKeepsTheOrderOfProposals(t *testing.T) {
 	<-done
 	c.agree()
 }
+
+// A node that stops serves nobody meanwhile, so it must not go on waiting as the leader.
+func TestTransferEndsWhenThisNodeIsElectedAgain(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := newCluster(t, logstore.WAL, 3, nil)
+		first := c.leader()
+		handedOver := first.raft.CurrentTerm()
+		c.lead(c.followers(first)[0].id)
+		c.lead(first.id)
+		began := time.Now()
+		_, err := first.leadership.awaitSuccessor(testContext(t), handedOver)
+		if took := time.Since(began); !errors.Is(err, tidemark.ErrMemberNotReady) || took > first.cfg.ElectionTimeout {
+			t.Errorf("after %v: %v", took, err)
+		}
+	})
+}
