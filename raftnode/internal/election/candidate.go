@@ -61,14 +61,17 @@ func (c *candidacy) stuckInPreVote(election, preVote time.Duration) bool {
 
 // electing reports whether an election is under way in which this node is a candidate or was asked
 // for its vote. Another election would take votes from it, and depose its winner. A candidacy
-// counts for electionTimeout.
+// counts for electionTimeout. Its pre-votes count only for preVoteTimeout: at a distance they wait seconds for a dead
+// voter, and they end when this node supports another candidate.
 func (e *Elections) electing() bool {
 	if e.Transport.VotePending() {
 		return true
 	}
-	c := e.candidacy.Load()
-	return e.Raft.State() == raft.Candidate && !e.lostElection() &&
-		(c.since.IsZero() || time.Since(c.since) < e.electionTimeout())
+	c, counts := e.candidacy.Load(), e.electionTimeout()
+	if !c.elects && c.term == e.Raft.CurrentTerm() {
+		counts = min(counts, preVoteTimeout)
+	}
+	return e.Raft.State() == raft.Candidate && !e.lostElection() && (c.since.IsZero() || time.Since(c.since) < counts)
 }
 
 // refusedVotes are the votes that this node was refused in its last election.

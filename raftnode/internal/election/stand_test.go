@@ -25,8 +25,8 @@ type follower struct {
 	Leadership
 	leader    atomic.Value
 	campaigns atomic.Int32
-	// preVotes says that the library's timer has fired.
-	preVotes atomic.Bool
+	// preVotes says that the library's timer has fired. They go on while distant is set, as behind slow links.
+	preVotes, distant atomic.Bool
 }
 
 func (*follower) CurrentTerm() uint64               { return 1 }
@@ -49,7 +49,7 @@ func (f *follower) State() raft.RaftState {
 	return raft.Follower
 }
 
-func (f *follower) StepDown(context.Context, uint64) { f.preVotes.Store(false) }
+func (f *follower) StepDown(context.Context, uint64) { f.preVotes.Store(f.distant.Load()) }
 
 func (f *follower) Campaign(context.Context) error {
 	if f.State() == raft.Follower {
@@ -202,4 +202,23 @@ func TestTheLibrarysTimerDoesNotEndACanvass(t *testing.T) {
 			wait.Until(t, canvassTimeout/2, "the node stands", func() bool { return node.campaigns.Load() > 0 })
 		})
 	}
+}
+
+// Pre-votes that wait for a dead voter must not keep a bare majority from its election.
+func TestLongPreVotesYieldToACandidate(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		silent := &scriptedVoter{silent: true}
+		e, node := runAmong(t, silent, &scriptedVoter{silent: true})
+		silent.awaitQuestion(t)
+		node.distant.Store(true)
+		node.preVotes.Store(true)
+		began := time.Now()
+		wait.Until(t, time.Minute, "the node would support another", func() bool {
+			granted, _ := e.Answer(peer.Candidate{ID: "n3", LastTerm: 1, LastIndex: 1, Poll: true})
+			return granted
+		})
+		if took := time.Since(began); took < preVoteTimeout || took > 2*preVoteTimeout {
+			t.Errorf("the node refused for %s", took)
+		}
+	})
 }
