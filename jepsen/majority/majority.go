@@ -1,9 +1,9 @@
 // Package majority judges the promise that a majority that is up serves:
 //
 //	If a majority of the voters runs and can reach each other, appends succeed within two seconds after a lost
-//	leader is noticed, plus the time for those voters to copy what they lack, and for the fittest one to apply it.
-//	Nothing that is left to apply holds up a vote or a copy. Excepted is a majority that needs a voter which missed
-//	a change of membership, installs a snapshot, or runs 0.6.
+//	leader is noticed, plus the time for the fittest voter to copy and apply what it lacks. Nothing that is left
+//	to apply holds up a vote or a copy. Excepted is a majority that needs a voter which missed a change of
+//	membership, installs a snapshot, or runs 0.6.
 //
 // A caller tries to append all the time, looks at the cluster many times a second, and passes each look to a Judge.
 // The package has no clock and imports nothing from the module, so it can judge real processes as well as simulated
@@ -68,14 +68,9 @@ type Voter struct {
 	CopyTime, ApplyTime time.Duration
 }
 
-// copying returns how long the voter needs to copy the log up to an index.
-func (v *Voter) copying(index uint64) time.Duration {
-	return time.Duration(index-min(index, v.Stored)) * v.CopyTime
-}
-
 // lacks returns how long the voter needs to copy and apply the log up to an index.
 func (v *Voter) lacks(index uint64) time.Duration {
-	return v.copying(index) + time.Duration(index-min(index, v.Applied))*v.ApplyTime
+	return time.Duration(index-min(index, v.Stored))*v.CopyTime + time.Duration(index-min(index, v.Applied))*v.ApplyTime
 }
 
 // Moment is one look at the cluster. All times count from the same beginning.
@@ -112,10 +107,9 @@ func (m *Moment) connected(set uint) bool {
 	return true
 }
 
-// lacking returns the least time in which all voters of a set can have stored the longest log, and one has applied it.
-func (m *Moment) lacking(set uint) time.Duration {
+// fittest returns the least time in which a voter of a set can have applied the longest log.
+func (m *Moment) fittest(set uint) time.Duration {
 	var longest uint64
-	var copying time.Duration
 	var lacks []time.Duration
 	for i, v := range m.Voters {
 		if set&(1<<i) != 0 || (v.Leads && v.State != Down) {
@@ -125,10 +119,9 @@ func (m *Moment) lacking(set uint) time.Duration {
 	for i := range m.Voters {
 		if set&(1<<i) != 0 {
 			lacks = append(lacks, m.Voters[i].lacks(longest))
-			copying = max(copying, m.Voters[i].copying(longest))
 		}
 	}
-	return max(slices.Min(lacks), copying)
+	return slices.Min(lacks)
 }
 
 func (m *Moment) describe(set uint) string {
@@ -169,7 +162,7 @@ func (v Verdict) String() string {
 // Pause is a time in which no append succeeded.
 type Pause struct {
 	From, Length time.Duration
-	// Up is the longest part of it in which one majority was up, and Lacked what that one had to copy and apply.
+	// Up is the longest part of it in which one majority was up, and Lacked what that one's fittest voter lacked.
 	Up, Lacked time.Duration
 }
 
@@ -192,7 +185,7 @@ type Judge struct {
 // tenure is the time for which one majority has been up.
 type tenure struct {
 	since time.Duration
-	// lacked is the most that it had to copy and apply since the last acknowledgement.
+	// lacked is the most that its fittest voter has lacked since the last acknowledgement.
 	lacked time.Duration
 }
 
@@ -262,7 +255,7 @@ func (j *Judge) judgePause(m *Moment) {
 		if m.Acknowledged != j.last.Acknowledged {
 			t.lacked = 0
 		}
-		t.lacked = max(t.lacked, m.lacking(set))
+		t.lacked = max(t.lacked, m.fittest(set))
 		if up := m.At - max(m.Acknowledged, t.since); up > j.pause.Up {
 			j.pause.Up, j.pause.Lacked = up, t.lacked
 		}

@@ -20,7 +20,6 @@ func TestPauseThatIsAllowed(t *testing.T) {
 		"leader cut off":   {func(v []Voter) { v[0].Reaches, v[1].Reaches, v[2].Reaches = 0, 6, 6 }, NoticeSilent + Bound},
 		"one backlog":      {func(v []Voter) { kill(v); lag(&v[1], 9) }, NoticeDead + Bound},
 		"two backlogs":     {func(v []Voter) { kill(v); lag(&v[1], 9); lag(&v[2], 4) }, NoticeDead + Bound + 4*time.Second},
-		"needed copy":      {func(v []Voter) { v[1].State, v[2].Stored, v[2].CopyTime = Down, 97, time.Second; lag(&v[2], 9) }, Bound + 3*time.Second},
 		"spare copy":       {func(v []Voter) { v[2].Stored, v[2].Applied, v[2].CopyTime = 97, 97, time.Second }, Bound},
 		"leader's backlog": {func(v []Voter) { lag(&v[0], 9) }, Bound},
 		"spare excepted":   {func(v []Voter) { v[1].State = Excepted }, Bound},

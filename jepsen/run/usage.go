@@ -32,8 +32,8 @@ var longArgs = []string{
 var longLimits = leak.Usage{
 	// The manual's formula for longArgs gives 2.5 GiB. The rest is for calls, and for catching up.
 	MemoryBytes: 3 << 30,
-	// A node runs about 450, and one more for each call of the slow reader.
-	Goroutines: 1000 + 512,
+	// A node runs about 450, and about 300 more while it is read slowly.
+	Goroutines: 1000,
 	// The store keeps at most 4,096 tables open.
 	OpenFiles: 4096 + 512,
 	// The log exceeds --trailing-bytes while a new member gets its snapshot. 100 million appends write 11 GiB.
