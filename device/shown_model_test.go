@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"tidemark"
+	"tidemark/device/internal/ledger"
 	"tidemark/device/internal/record"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -187,10 +188,16 @@ func (w *world) checkCountJumps(m *moment) {
 		if m.in.Do != "receive" || after.Unread <= before.Unread || t.Complete > began.LastSeqId {
 			continue
 		}
+		// Without the messages between the marks, the main line keeps its count while the replies take the dialog's.
+		mainWaits := t.CollapsedThreads && t.Stale &&
+			!t.Knows(record.Span(max(began.ReadSeqId+1, t.First()), t.Read)) &&
+			after.Unread-after.UnreadReplies == before.Unread-before.UnreadReplies
 		var least, recalled uint64
 		for _, e := range l.visible() {
 			switch {
-			case e.SeqId > began.LastSeqId:
+			case e.SeqId > began.LastSeqId, mainWaits && l.isMain(e):
+			case e.SeqId > t.Read && e.ExpiresAt != nil && w.ledger.HasPassed(record.ExpiryOf(e)):
+			case e.SeqId > t.Read && !l.isMain(e) && dismisses(t, e):
 			case e.SeqId >= max(t.Read+1, t.First()) && l.isUnread(e):
 				least++
 			case e.SeqId > began.ReadSeqId && e.SeqId <= t.Read && e.GetRevision().GetRedacted():
@@ -199,6 +206,12 @@ func (w *world) checkCountJumps(m *moment) {
 		}
 		w.require(after.Unread+recalled >= least, "count creeps: %s, of %d", describeTimeline(t.Timeline), least)
 	}
+}
+
+// dismisses reports whether the user has read a reply or left its thread, and the cluster has yet to learn that.
+func dismisses(t *ledger.Timeline, reply *pb.Message) bool {
+	tag := tidemark.ThreadTag(tidemark.SeqID(reply.ThreadSeqId))
+	return reply.SeqId <= uint64(t.UnsentMark(tag)) || t.IsLeaving(reply.ThreadSeqId)
 }
 
 // hasSettings reports whether a timeline has the settings and the timer of a dialog, and the device the user's blocks.
