@@ -1,6 +1,8 @@
 package device
 
 import (
+	"slices"
+
 	"strings"
 
 	"tidemark"
@@ -47,6 +49,27 @@ func (w *world) syncing() {
 	w.deliver(len(w.news) - 1)
 	w.serve()
 	w.require(w.answers[0].GetSyncDialogs() != nil, "the answer is %v", w.answers[0])
+}
+
+// lateReceipt has another device read up to 2, then up to 3, and then move the mark back to 1. tell gets the last two
+// receipts, and tells the device of the rewind. The first receipt arrives after that.
+func lateReceipt(tell func(w *world, read, rewound *pb.GatewayFrame)) func(*world) {
+	return func(w *world) {
+		w.withDialogs()
+		w.write(group, "bob", 2)
+		w.settle()
+		w.markElsewhere(group, 2, 0)
+		w.markElsewhere(group, 3, 0)
+		w.markUnreadElsewhere(group, 2)
+		receipts := slices.DeleteFunc(w.news, func(f *pb.GatewayFrame) bool { return f.GetReceipt() == nil })
+		w.news = nil
+		tell(w, receipts[1], receipts[2])
+		w.settle()
+		w.has(group, "read=1")
+		w.do(input{Do: "receive"}, receipts[0])
+		w.settle()
+		w.checkUnread(group)
+	}
 }
 
 var dialogStories = map[string]func(*world){
@@ -127,6 +150,13 @@ var dialogStories = map[string]func(*world){
 		w.checkDialogs()
 		w.has(group, "marked")
 	},
+	"a-late-receipt-yields-to-a-rewind-in-a-cursor": lateReceipt(func(w *world, read, rewound *pb.GatewayFrame) {
+		w.do(input{Do: "receive"}, read)
+		w.do(input{Do: "receive"}, rewound)
+	}),
+	"a-late-receipt-yields-to-a-rewind-in-a-dialog": lateReceipt(func(w *world, _, _ *pb.GatewayFrame) {
+		w.do(input{Do: "receive"}, dialogsChanged(false))
+	}),
 	"the-cluster-ends-a-mute": func(w *world) {
 		w.withDialogs()
 		w.update(second, DialogUpdate{Muted: new(true), MutedUntilMillis: 1}) // it changes nothing, so no sync has it

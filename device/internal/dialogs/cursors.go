@@ -50,7 +50,7 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	}
 	if !t.Overtaken && t.ReadAcked >= t.Read && c.GetReadSeqId() < t.Read { // it was rewound, or the user has left
 		t.Read = c.GetReadSeqId()
-		t.ReadAcked = t.Read
+		t.ReadAcked, t.MovedBack = t.Read, true
 	}
 	if !t.Overtaken && t.Role != "" && t.Cleared == 0 && floor > 0 { // a participant may get more of the history
 		t.Floor = min(t.Floor, floor)

@@ -193,6 +193,7 @@ func (ds *Dialogs) takeDialog(d *pb.Dialog) {
 	if t == nil {
 		return
 	}
+	t.MovedBack = t.MovedBack || d.GetRewinds() > t.Dialog.Rewinds
 	t.Dialog = dialogOf(d)
 	t.Channel, t.QuietReactions = d.GetChannel(), d.GetQuietReactions()
 	t.ReactionKeys, t.ReactionsPerUser = d.GetReactionLimits().GetKeys(), d.GetReactionLimits().GetPerUser()

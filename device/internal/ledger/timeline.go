@@ -52,7 +52,7 @@ type Access struct {
 	Probed bool
 	// Unaccounted says that a conversation has left the list, and the inbox has not said why.
 	Unaccounted bool
-	// MovedBack says that this connection has moved the read mark back. A receipt may be older than that.
+	// MovedBack says that this connection has made or seen a rewind of the read mark. A receipt may be older than that.
 	MovedBack bool
 	// Lowers says that the unsent rewind is known to be below the cluster's mark, and so counts in Dialog.Rewinds.
 	Lowers bool

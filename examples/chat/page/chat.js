@@ -639,10 +639,10 @@ fromNow&&this.ledger.withContent().length===0&&(e.beforeContent=r),q(e)))return;
 stream.raiseFloor(e,m(t.first_seq_id)),(xs(this.ledger,e,r)||this.link.live)&&(e.announced=Math.max(e.announced,r));return}
 e.announced=Math.max(e.announced,r);let n=xs(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=
 D(t.last_server_time)),await this.#r(e,t),e.left||await this.#i(e,t)}async#i(e,t){let i=m(t.last_seq_id),r=m(t.read_seq_id),
-n=Math.max(m(t.first_seq_id),m(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&r<e.read&&(e.read=e.readAcked=r),!e.overtaken&&
-e.role&&!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;e.stale=e.overtaken||i<e.
-complete||o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.marks.takeMarks(e,r,n);let a=Math.max(0,m(t.unread)-(e.
-threads?.unread??0)),d=Math.max(0,m(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,l=m(t.next_mention_seq_id);
+n=Math.max(m(t.first_seq_id),m(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&r<e.read&&(e.read=e.readAcked=r,e.movedBack=
+!0),!e.overtaken&&e.role&&!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;e.stale=
+e.overtaken||i<e.complete||o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.marks.takeMarks(e,r,n);let a=Math.max(
+0,m(t.unread)-(e.threads?.unread??0)),d=Math.max(0,m(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,l=m(t.next_mention_seq_id);
 if(e.stale)return Nd(this.ledger,e,{unread:a,unreadMentions:d,nextMention:l},Math.max(r+1,n),i);let[c,h]=await ks(this.ledger,
 e,i);e.threads&&={...e.threads,nextMention:l};let p=c&&!(h&&c.unread>=a);p&&(e.threads||j(e)>e.floor||e.blanks?.length)?
 De(e,c):(De(e,{unread:a,unreadMentions:d,nextMention:d&&l}),p&&c.unread!==a&&!e.unackable&&se(e)),e.counted=i,e.uncounted=
@@ -714,23 +714,24 @@ Math.max(e.counted,e.complete),De(e,{unread:0,unreadMentions:void 0,nextMention:
 takeJoin(e.timeline,D(e.joined_at)),this.link.awaitsSync()&&Xd(this.ledger.change(e.timeline),t,m(e.read_seq_id))&&this.
 ledger.emit({kind:"refused",timeline:e.timeline,reason:Me}),await this.cursors.takeListed({...e,last_server_time:e.active_at,
 preview:{...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.
-dialog=t,i.channel=e.channel||void 0,i.quietReactions=e.quiet_reactions||void 0,i.reactionKeys=e.reaction_limits?.keys?.
-length?e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.per_user||void 0,!i.hiding&&i.doubt!==T.Restored&&
-(i.hiddenAt=i.dialog.hiddenBefore||void 0,m(e.last_seq_id)>=i.complete&&(i.revived=void 0)),e.hidden&&(i.hiddenTo=m(e.last_seq_id)),
-!e.hidden&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=i.dialog.hiddenBefore),(m(e.last_seq_id)>=i.complete||i.doubt===
-T.Restored)&&(i.activityMillis=D(e.active_at)),q(i)?i.stale=i.unseen=!0:this.link.v2&&!i.left&&i.complete===m(e.last_seq_id)&&
-(i.digest||=dh(e)))}async#l(e){let{synced:t,inboxAsked:i}=this.#e;for(let r of this.cursors.roll.end(this.ledger,!this.ledger.
-account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)continue;let o=r===this.ledger.settings&&n.priority>k.Background;
-if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.readmit(this.ledger.change(r)):this.ledger.isSynced(n)||o&&
-!n.stale&&!i?n.probed=!0:(!this.ledger.account.token||!t)&&(this.ledger.change(r).dialog=void 0,this.cursors.takeUnlisted(
-n,!t)),!this.link.listed)return}i&&(this.ledger.account.inboxMillis=this.ledger.now,this.ledger.storeAccount()),this.cursors.
-pageToken="",this.#e.synced=!0,this.#e.inboxAsked=!1,this.link.compared=!0,await this.cursors.endList(),this.ledger.setToken(
-e)}takeDialogsChanged({access:e}){this.link.resync(),e&&(this.link.grants++,this.ledger.endRefusals())}mayList(){return this.
-ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.doubt===T.NoDoubt||this.#t.refused):!0}};function ah(s){return B(
-{exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,
-hiddenBefore:m(s.hidden_before_seq_id),timed:!!s.muted_until||void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&
-li.find(e=>fs[e]===s.notification_level),joinedMillis:D(s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}
-function dh({digest:s,preview:e,last_seq_id:t}){return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,Zr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
+movedBack||=(t.rewinds??0)>(i.dialog?.rewinds??0),i.dialog=t,i.channel=e.channel||void 0,i.quietReactions=e.quiet_reactions||
+void 0,i.reactionKeys=e.reaction_limits?.keys?.length?e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.
+per_user||void 0,!i.hiding&&i.doubt!==T.Restored&&(i.hiddenAt=i.dialog.hiddenBefore||void 0,m(e.last_seq_id)>=i.complete&&
+(i.revived=void 0)),e.hidden&&(i.hiddenTo=m(e.last_seq_id)),!e.hidden&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=
+i.dialog.hiddenBefore),(m(e.last_seq_id)>=i.complete||i.doubt===T.Restored)&&(i.activityMillis=D(e.active_at)),q(i)?i.stale=
+i.unseen=!0:this.link.v2&&!i.left&&i.complete===m(e.last_seq_id)&&(i.digest||=dh(e)))}async#l(e){let{synced:t,inboxAsked:i}=this.#e;
+for(let r of this.cursors.roll.end(this.ledger,!this.ledger.account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)
+continue;let o=r===this.ledger.settings&&n.priority>k.Background;if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.
+readmit(this.ledger.change(r)):this.ledger.isSynced(n)||o&&!n.stale&&!i?n.probed=!0:(!this.ledger.account.token||!t)&&(this.
+ledger.change(r).dialog=void 0,this.cursors.takeUnlisted(n,!t)),!this.link.listed)return}i&&(this.ledger.account.inboxMillis=
+this.ledger.now,this.ledger.storeAccount()),this.cursors.pageToken="",this.#e.synced=!0,this.#e.inboxAsked=!1,this.link.
+compared=!0,await this.cursors.endList(),this.ledger.setToken(e)}takeDialogsChanged({access:e}){this.link.resync(),e&&(this.
+link.grants++,this.ledger.endRefusals())}mayList(){return this.ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.
+doubt===T.NoDoubt||this.#t.refused):!0}};function ah(s){return B({exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),
+pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:m(s.hidden_before_seq_id),timed:!!s.muted_until||
+void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&li.find(e=>fs[e]===s.notification_level),joinedMillis:D(
+s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}function dh({digest:s,preview:e,last_seq_id:t}){
+return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,Zr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
 clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=lh)){this.ledger.account.
 offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=0}}#t(e,t){let i=ft(
 e,D(t.server_time));return this.ledger.hasPassed(i)||(e.expiryDue=Math.min(e.expiryDue,i)),this.ledger.hasPassed(i)}async reviewLifetimes(){

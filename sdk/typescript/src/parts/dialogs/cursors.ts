@@ -88,7 +88,10 @@ export class Cursors {
     const read = num(c.read_seq_id);
     const floor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
     // Rewound, or the user left.
-    if (!t.overtaken && t.readAcked >= t.read && read < t.read) t.read = t.readAcked = read;
+    if (!t.overtaken && t.readAcked >= t.read && read < t.read) {
+      t.read = t.readAcked = read;
+      t.movedBack = true;
+    }
     // A participant may get more of the history.
     if (!t.overtaken && t.role && !t.cleared && floor > 0) t.floor = Math.min(t.floor, floor);
     // An answer that is older than what the device knows is asked for again.

@@ -254,6 +254,7 @@ export class Dialogs {
     const t = this.ledger.change(d.timeline);
     this.link.setForgotten(d.timeline ?? "", !t);
     if (!t) return;
+    t.movedBack ||= (dialog.rewinds ?? 0) > (t.dialog?.rewinds ?? 0);
     t.dialog = dialog;
     t.channel = d.channel || undefined;
     t.quietReactions = d.quiet_reactions || undefined;

@@ -52,7 +52,7 @@ interface Access {
   probed: boolean;
   /** The conversation has left the list, and the inbox has not said why. */
   unaccounted: boolean;
-  /** This connection has moved the read mark back. A receipt may be older than that. */
+  /** This connection has made or seen a rewind of the read mark. A receipt may be older than that. */
   movedBack: boolean;
   /** The unsent rewind is known to be below the cluster's mark, and so counts in Dialog.rewinds. */
   lowers: boolean;
