@@ -56,6 +56,8 @@ type seat struct {
 	installs    bool
 	// copyTime and applyTime are the means for one entry, of the last process that has had many without starving.
 	copyTime, applyTime time.Duration
+	// suspected says that the node may have led when it went away, and succeeded that another one has led since.
+	suspected, succeeded bool
 }
 
 // watchServing judges until ctx ends. It writes the moments of each pause to pauses.jsonl.
@@ -186,7 +188,8 @@ func (w *servingWatch) look() majority.Moment {
 			leader = s.last
 		}
 	}
-	for _, s := range w.seats {
+	for at := range w.seats {
+		s := &w.seats[at]
 		v := s.voter(m.At, leader)
 		for i, other := range w.seats {
 			if w.host.Connected(s.node.ID(), other.node.ID()) {
@@ -195,12 +198,19 @@ func (w *servingWatch) look() majority.Moment {
 				v.Notice = majority.NoticeSilent // nobody may hear that its port refuses
 			}
 		}
-		// A node may have won an election since its last answer.
 		alone := v.Reaches&(v.Reaches-1) == 0
-		v.Leads = v.Leads || !leader.Leads && (v.State == majority.Down || alone)
+		v.Leads = s.mayHaveWon(v.State == majority.Down || alone, leader.Leads) || v.Leads
 		m.Voters = append(m.Voters, v)
 	}
 	return m
+}
+
+// mayHaveWon reports whether a node that is away may have won an election after its last answer. That holds once in
+// each absence, so that the others get no more time if they elect again and again.
+func (s *seat) mayHaveWon(away, leaderKnown bool) bool {
+	s.succeeded = away && (s.succeeded || s.suspected && leaderKnown)
+	s.suspected = away && !leaderKnown && !s.succeeded
+	return s.suspected
 }
 
 // voter describes the node, apart from its links. leader is zero if none is known.

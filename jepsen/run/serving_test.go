@@ -54,3 +54,16 @@ func TestTimesOfAnEntryOutlastARestart(t *testing.T) {
 		t.Errorf("the new process takes %v to apply an entry", s.applyTime)
 	}
 }
+
+func TestAnAbsentNodeCountsAsALostLeaderOnce(t *testing.T) {
+	var s seat
+	for i, look := range []struct{ away, leaderKnown, want bool }{
+		{true, true, false}, {true, false, true}, {true, false, true},
+		{true, true, false}, {true, false, false},
+		{false, false, false}, {true, false, true},
+	} {
+		if got := s.mayHaveWon(look.away, look.leaderKnown); got != look.want {
+			t.Errorf("look %d: got %v, want %v", i, got, look.want)
+		}
+	}
+}
