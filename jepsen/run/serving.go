@@ -56,7 +56,7 @@ type seat struct {
 	installs    bool
 	// copyTime and applyTime are the means for one entry, of the last process that has had many without starving.
 	copyTime, applyTime time.Duration
-	// suspected says that the node may have led when it went away, and succeeded that another one has led since.
+	// suspected says that the node may have led when it went away, and succeeded that a leader was known since.
 	suspected, succeeded bool
 }
 
@@ -199,18 +199,18 @@ func (w *servingWatch) look() majority.Moment {
 			}
 		}
 		alone := v.Reaches&(v.Reaches-1) == 0
-		v.Leads = s.mayHaveWon(v.State == majority.Down || alone, leader.Leads) || v.Leads
+		v.Leads = s.mayLead(v.Leads, v.State == majority.Down || alone, leader.Leads)
 		m.Voters = append(m.Voters, v)
 	}
 	return m
 }
 
-// mayHaveWon reports whether a node that is away may have won an election after its last answer. That holds once in
-// each absence, so that the others get no more time if they elect again and again.
-func (s *seat) mayHaveWon(away, leaderKnown bool) bool {
+// mayLead reports whether a node says that it leads, or is away and may have won an election after its last answer.
+// That holds once in each absence, so that the others get no more time if they elect again and again.
+func (s *seat) mayLead(says, away, leaderKnown bool) bool {
 	s.succeeded = away && (s.succeeded || s.suspected && leaderKnown)
-	s.suspected = away && !leaderKnown && !s.succeeded
-	return s.suspected
+	s.suspected = away && (says || !leaderKnown) && !s.succeeded
+	return says || s.suspected
 }
 
 // voter describes the node, apart from its links. leader is zero if none is known.

@@ -56,14 +56,21 @@ func TestTimesOfAnEntryOutlastARestart(t *testing.T) {
 }
 
 func TestAnAbsentNodeCountsAsALostLeaderOnce(t *testing.T) {
-	var s seat
-	for i, look := range []struct{ away, leaderKnown, want bool }{
-		{true, true, false}, {true, false, true}, {true, false, true},
-		{true, true, false}, {true, false, false},
-		{false, false, false}, {true, false, true},
+	type look struct{ says, away, leaderKnown, want bool }
+	var (
+		follows, guessed = look{away: true, leaderKnown: true}, look{away: true, want: true}
+		leads, notAgain  = look{true, true, true, true}, look{away: true}
+		back             = look{}
+	)
+	for name, looks := range map[string][]look{
+		"a follower": {follows, guessed, guessed, follows, notAgain, back, guessed},
+		"a leader":   {leads, leads, follows, notAgain, back, guessed},
 	} {
-		if got := s.mayHaveWon(look.away, look.leaderKnown); got != look.want {
-			t.Errorf("look %d: got %v, want %v", i, got, look.want)
+		var s seat
+		for i, l := range looks {
+			if got := s.mayLead(l.says, l.away, l.leaderKnown); got != l.want {
+				t.Errorf("%s, look %d: got %v, want %v", name, i, got, l.want)
+			}
 		}
 	}
 }
