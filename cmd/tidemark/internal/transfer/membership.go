@@ -35,6 +35,8 @@ type membership struct {
 	private bool
 	// doubtful says that the timeline may be another conversation than that of the file.
 	doubtful bool
+	// foreign says that the file does not decide even if only imports have changed the participants.
+	foreign bool
 	// declined says that a join of the file was left out.
 	declined bool
 
@@ -92,6 +94,9 @@ func (m *membership) apply(ctx context.Context, change tidemark.ParticipantChang
 		if err := m.load(ctx); err != nil {
 			return nil, err
 		}
+	}
+	if m.foreign {
+		m.ours, m.complete = false, false
 	}
 	if err := m.refuseDeleted(ctx, change.Add); err != nil {
 		return nil, err

@@ -80,7 +80,7 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 		case !errors.Is(err, tidemark.ErrMessageNotFound):
 			return nil, err
 		case t.past.erased(e.Sender):
-			t.hasLeftOut = t.hasLeftOut || sent.Before(t.lastTime)
+			t.hasErased = t.hasErased || sent.Before(t.lastTime)
 			missing = append(missing, e) // The caller leaves it out.
 		case t.Update && t.was.shared:
 			missing = append(missing, e)

@@ -38,8 +38,10 @@ type movedTimeline struct {
 	change tidemark.ParticipantChange
 	// checked says that the source was compared, and labelled that it was written.
 	checked, labelled bool
-	// hasMessages says that the stage has some, and hasLeftOut that a lifetime or an erasure has left old ones out.
-	hasMessages, hasLeftOut bool
+	// hasMessages says that the stage has some, and hasExpired that a lifetime has left some out.
+	hasMessages, hasExpired bool
+	// hasErased says that the timeline lacks an old one that would be rejected if its sender were not erased.
+	hasErased bool
 	// otherNames says that the timeline has one of them from another sender.
 	otherNames bool
 
@@ -162,7 +164,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 func (t *movedTimeline) taken() bool {
 	unrelated := t.found.Last > 0 && sourceOf(&t.found) == "" && t.found.Attributes[versionAttribute] == "" &&
 		!wasTrimmed(&t.found) && t.spots.least == 0
-	return t.keepsTimes && t.ours == 0 && (t.rejected > 0 || t.hasLeftOut && unrelated)
+	return t.keepsTimes && t.ours == 0 && (t.rejected > 0 || (t.hasExpired || t.hasErased) && unrelated)
 }
 
 func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry) error {
@@ -224,7 +226,7 @@ func (t *movedTimeline) withoutExpired(ctx context.Context, batch []*staging.Ent
 		case err != nil:
 			return nil, err
 		case expired:
-			t.hasLeftOut = true
+			t.hasExpired = true
 		default:
 			left = append(left, e)
 		}
@@ -342,6 +344,7 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 		t.remark("conversations with too many participants for fan-out", 1)
 	}
 	t.membership.doubtful = t.doubtful()
+	t.membership.foreign = t.seemsForeign()
 	joined, err := t.membership.apply(ctx, change)
 	if err != nil {
 		return err

@@ -96,10 +96,15 @@ func (t *movedTimeline) holdsAnyOf(ctx context.Context, batch []*staging.Entry) 
 	return false, nil
 }
 
-// doubtful reports that all messages of the stage are older than a trimmed timeline, which does not name its source.
-// The timeline may then be another conversation that has got the id of a deleted one.
+// seemsForeign reports that only an erasure keeps the messages of the stage from being rejected. A repeated import
+// looks the same as the import of another conversation, so it must neither fail nor admit anybody.
+func (t *movedTimeline) seemsForeign() bool { return t.hasErased && t.ours == 0 }
+
+// doubtful reports that the timeline may be another conversation. That also holds if all messages of the stage are
+// older than a trimmed timeline which does not name its source: it may have got the id of a deleted one.
 func (t *movedTimeline) doubtful() bool {
-	return t.hasMessages && t.ours == 0 && !t.emptied && wasTrimmed(&t.found) && sourceOf(&t.found) == ""
+	return t.seemsForeign() ||
+		t.hasMessages && t.ours == 0 && !t.emptied && wasTrimmed(&t.found) && sourceOf(&t.found) == ""
 }
 
 // label gives the timeline its source and its labels. One that is missing beside a source was removed in the cluster.
