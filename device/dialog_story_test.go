@@ -130,10 +130,11 @@ var dialogStories = map[string]func(*world){
 	"a-hidden-reminder-does-not-count": func(w *world) {
 		w.withDialogs()
 		w.do(input{Do: "clear", Timeline: group})
-		w.update(group, DialogUpdate{MarkedUnread: new(true)})
-		w.settle()
 		w.do(input{Do: "hide", Timeline: group})
 		w.settle()
+		w.update(group, DialogUpdate{MarkedUnread: new(true)})
+		w.settle()
+		w.has(group, "hidden", "marked")
 		w.sums(tidemark.UnreadTotals{Unread: 2, Badge: 2, UnreadDialogs: 2, BadgeDialogs: 2})
 	},
 	"a-reminder-outlasts-an-earlier-hide": func(w *world) {
@@ -157,6 +158,19 @@ var dialogStories = map[string]func(*world){
 	"a-late-receipt-yields-to-a-rewind-in-a-dialog": lateReceipt(func(w *world, _, _ *pb.GatewayFrame) {
 		w.do(input{Do: "receive"}, dialogsChanged(false))
 	}),
+	"a-hide-ends-an-earlier-reminder": func(w *world) {
+		w.withDialogs()
+		w.cluster.logs[group].first = 2 // no message is left, so the hide raises only the cluster's floor
+		w.news = []*pb.GatewayFrame{dialogsChanged(false)}
+		w.settle()
+		w.disconnect()
+		w.update(group, DialogUpdate{MarkedUnread: new(true)})
+		w.do(input{Do: "hide", Timeline: group})
+		w.restart()
+		w.settle()
+		w.checkDialogs()
+		w.require(!w.ledger.Timelines[group].MarkedUnread, "the reminder has outlasted the hide")
+	},
 	"the-cluster-ends-a-mute": func(w *world) {
 		w.withDialogs()
 		w.update(second, DialogUpdate{Muted: new(true), MutedUntilMillis: 1}) // it changes nothing, so no sync has it

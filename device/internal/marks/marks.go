@@ -155,6 +155,7 @@ func (m *Marks) clearBefore(t *ledger.Timeline, floor uint64, hide bool) {
 		t.HiddenAt = t.Floor
 		t.Hiding = true
 		t.Revived = 0
+		endReminder(t) // an unsent one would leave after the hide, and outlast it
 	}
 }
 
@@ -193,7 +194,7 @@ func (m *Marks) SendClear(t *ledger.Timeline) {
 	})
 }
 
-// endReminder follows a rise of the read mark or the floor.
+// endReminder follows a hide, or a rise of the read mark or the floor.
 func endReminder(t *ledger.Timeline) {
 	if t.MarkedUnread {
 		t.Unsent.MarkedUnread = new(false)

@@ -20,16 +20,16 @@ exec(s)??[];return BigInt(Date.parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(
 s):0;function W(s,e){for(let t=0,i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(
 t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,sd=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>sd(
 /^thread\/([1-9]\d*)$/.exec(s)?.[1]);function ai(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=sd(
-t);return r&&te(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Eo(s){if(s.length>es||new Set(s).size<s.length)
+t);return r&&te(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Lo(s){if(s.length>es||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||te(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Te(e))return"mus\
 t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!ai(e)||s.length>1))return"must have a reaction alone, with \
-a SeqId and a key of 1 to 64 bytes"}return s.filter(Te).length>1?"must name at most one thread":void 0}function Lo(s){let e=s?.[Ue];
+a SeqId and a key of 1 to 64 bytes"}return s.filter(Te).length>1?"must name at most one thread":void 0}function Io(s){let e=s?.[Ue];
 return e?e.split(`
-`):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Lo(e?di(s.attributes,e):s.attributes);
-return t.length===0||Eo(t)?[]:t}function di(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
+`):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Io(e?di(s.attributes,e):s.attributes);
+return t.length===0||Lo(t)?[]:t}function di(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Ue]:i.join(`
-`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),Io=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,rd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,rd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
 s)<=Ys?Number(s):0;function ge(s){return 1e3*rd(s.attributes?.[is])}var ci=s=>rd(s.attributes?.["tidemark.timer"]),j=s=>Math.
 max(s.floor,(s.expired??0)+1),Xs=s=>!/^(inbox\/|settings\/|_)/.test(s),nd=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
@@ -39,26 +39,26 @@ readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsen
 "newestBlocked","notificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quie\
 tReactions","reactionKeys","reactionsPerUser","quietRun","conversation","clearedIds","withdrawn"],he="tidemark.silent";function _e(s,e=0){
 return{id:s,priority:k.Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,
-counted:e,stale:!1,consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Me="OUTDATED",qo=s=>!!s.reason&&!s.adrift,
+counted:e,stale:!1,consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Me="OUTDATED",jo=s=>!!s.reason&&!s.adrift,
 Mt=s=>s.kind==="append"&&!(he in s.attributes),ss=s=>s.maybe||s.state==="sending"||s.state==="sent",ui=s=>s.kind==="edit"&&
 !s.target&&!!s.targetId,Zs=(s,e)=>!e.reason&&!!s.clearedIds?.includes(e.id),Oe=s=>!s.reason&&(s.state==="queued"||s.state===
 "unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",hi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),v(te(e).length<=t,s,`must have at most ${t} bytes`)}function rs(s,e,t){v(/^\P{Cc}+$/u.
 test(e),s,"must not be empty, or contain control characters"),Ne(s,e,t)}var Xe=s=>rs("timeline",s,320),od=s=>/^[^\p{Cc}\p{Cs}]+$/u.
-test(s)&&te(s).length<=320,jo=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
+test(s)&&te(s).length<=320,Fo=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
 s));function X(s,e){v(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}function ns(s){rs("use\
 r",s,255),v(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function ad({user:s,device:e,
 maxBehind:t=0,maxStoreBytes:i=0}){ns(s),rs("device",e,64),rs("user#device",`${s}#${e}`,255),X("maxBehind",t),X("maxStore\
 Bytes",i)}function dd(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
 Xe(i),rs("message_id",t,255),Ne("type",n??"",255),v(Bt(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let F of[...c,c.join("")])Ne("attributes",F,4096);v(a?.[""]===void 0,"attributes","must not ha\
-ve an empty key"),Wt("tags",Lo(a));let h=e==="append"&&a?.[he]!==void 0;v(h||!H(s),"tags","has a reaction, which must be\
- a silent append"),v(!d||jo(d),"client_time","must be in RFC 3339"),X("target",r);let p=e==="edit"||e==="recall",y=p?r>0||
+ve an empty key"),Wt("tags",Io(a));let h=e==="append"&&a?.[he]!==void 0;v(h||!H(s),"tags","has a reaction, which must be\
+ a silent append"),v(!d||Fo(d),"client_time","must be in RFC 3339"),X("target",r);let p=e==="edit"||e==="recall",y=p?r>0||
 ui(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave without a target, or edit or recall with on\
 e");let x=s.timerSeconds??0;v(x!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
 erSeconds",x),v(x<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
 replace||e==="edit"&&!s.merge,"replace","goes with an edit only, and not with merge"),l!==void 0&&(v(p,"expectedRevision",
-"goes with an edit or a recall only"),X("expectedRevision",l))}function Wt(s,e){let t=Eo(e);v(!t,s,t??"")}function ld(s,e,t){
+"goes with an edit or a recall only"),X("expectedRevision",l))}function Wt(s,e){let t=Lo(e);v(!t,s,t??"")}function ld(s,e,t){
 Xe(s),Ne("type",e,255),v(Bt(t)<=16384,"payload","must have at most 16 KiB")}var cd={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
 AppendRequest",ack:"AckRequest",sync:"SyncRequest",revise:"ReviseRequest",read:"ReadRequest",verify:"VerifyRequest",list_cursors:"\
 ListCursorsRequest",signal:"SignalRequest",watch:"Watch",set_participants:"SetParticipantsRequest",list_participants:"Li\
@@ -113,20 +113,20 @@ N_LEVEL_EVERYTHING|NOTIFICATION_LEVEL_MENTIONS|NOTIFICATION_LEVEL_NAMED_MENTIONS
 uint64[]",leave_threads:"uint64[]",removed_before_seq_id:"uint64"},Mark:{timeline:"string",stored_seq_id:"uint64",read_seq_id:"\
 uint64",main_read_seq_id:"uint64"},SeqInterval:{first:"uint64",last:"uint64"},CatchUp:{last_seq_id:"uint64",skip_above:"\
 uint64",newest_stored:"Timestamp"},ConsistencyLinearizable:{},ConsistencySession:{position:"base64"},ConsistencyLocal:{max_staleness_millis:"\
-uint64"},TagMark:{tag:"string",read_seq_id:"uint64"}};var Fo=524256,er=(s,e)=>t=>typeof t!="object"&&(s?/^-?(0|[1-9]\d*)$/:/^(0|[1-9]\d*)$/).test(String(t))&&Math.abs(Number(
+uint64"},TagMark:{tag:"string",read_seq_id:"uint64"}};var Uo=524256,er=(s,e)=>t=>typeof t!="object"&&(s?/^-?(0|[1-9]\d*)$/:/^(0|[1-9]\d*)$/).test(String(t))&&Math.abs(Number(
 t))<=2**e-1,ud=s=>e=>typeof e=="string"&&s.test(e);function wu(s){if(!ud(/^([A-Za-z\d+/]*|[\w-]*)={0,2}$/)(s))return!1;let e=s.
 length%4;return s.endsWith("=")?e===0:e!==1}var ku={string:s=>typeof s=="string",bool:s=>typeof s=="boolean",base64:wu,uint32:er(
-!1,32),uint64:er(!1,64),int32:er(!0,31),int64:er(!0,63),Timestamp:s=>typeof s=="string"&&jo(s),Duration:ud(/^-?\d+(\.\d{1,9})?s$/)};
-function Uo(s,e){return v(Object.prototype.toString.call(e)==="[object Object]",s,"must be an object"),Object.entries(e).
+!1,32),uint64:er(!1,64),int32:er(!0,31),int64:er(!0,63),Timestamp:s=>typeof s=="string"&&Fo(s),Duration:ud(/^-?\d+(\.\d{1,9})?s$/)};
+function No(s,e){return v(Object.prototype.toString.call(e)==="[object Object]",s,"must be an object"),Object.entries(e).
 filter(([,t])=>t!==void 0)}function tr(s,e,t){let i=t instanceof Date?t.toJSON():t,r=cd[e];if(e.endsWith("[]")){v(Array.
-isArray(i),s,"must be an array");for(let n of i)tr(s,e.slice(0,-2),n)}else if(e.endsWith("{}"))for(let[n,o]of Uo(s,i))Ne(
-s,n,Fo),tr(`${s}.${n}`,e.slice(0,-2),o);else if(r)for(let[n,o]of Uo(s,i)){let a=r[n.replace(/[A-Z]/g,d=>"_"+d.toLowerCase())];
+isArray(i),s,"must be an array");for(let n of i)tr(s,e.slice(0,-2),n)}else if(e.endsWith("{}"))for(let[n,o]of No(s,i))Ne(
+s,n,Uo),tr(`${s}.${n}`,e.slice(0,-2),o);else if(r)for(let[n,o]of No(s,i)){let a=r[n.replace(/[A-Z]/g,d=>"_"+d.toLowerCase())];
 v(typeof a=="string",n,`is no field of ${s}`),o!==null&&tr(`${s}.${n}`,a,o)}else{let n=ku[e]?.(i)??(typeof i=="number"||
-e.split("|").includes(i));v(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&Ne(s,i,Fo)}}function No(s){
-let e=Uo("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)v(!/^(hello|frames|report|history|after)$/.test(
+e.split("|").includes(i));v(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&Ne(s,i,Uo)}}function Bo(s){
+let e=No("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)v(!/^(hello|frames|report|history|after)$/.test(
 t),t,"is the device's to send");tr("request","DeviceFrame",s),v(e.filter(t=>!/^(id$|accept)/.test(t)).length===1,"reques\
-t","must have exactly one call"),v(te(JSON.stringify(s)).length<=Fo,"request","must have less than 512 KiB of JSON")}var mi={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Be="a",ir="b",sr=s=>"t"+s,Ze=(s,e)=>`m${s}${nr(e)}`,Ot=(s,e)=>`s${s}${nr(e)}`,rr=(s,e)=>`i${s}${nr(e)}`,as=s=>"p"+
-s,Bo=s=>"o"+nr(s),nr=s=>s.toString(16).padStart(16,"0");async function ne(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
+t","must have exactly one call"),v(te(JSON.stringify(s)).length<=Uo,"request","must have less than 512 KiB of JSON")}var mi={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Be="a",ir="b",sr=s=>"t"+s,Ze=(s,e)=>`m${s}${nr(e)}`,Ot=(s,e)=>`s${s}${nr(e)}`,rr=(s,e)=>`i${s}${nr(e)}`,as=s=>"p"+
+s,Wo=s=>"o"+nr(s),nr=s=>s.toString(16).padStart(16,"0");async function ne(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw St(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function St(s,e){return new M("CORRUPT","the local store is damaged: "+s,{
 cause:e})}var or=()=>new M("NEWER","the local store was written by a newer version");async function hd(s,e,t,i=!1){let[r]=await ne(
@@ -161,23 +161,23 @@ failed",error:ot(ke()),suspended:!1})}#v(e){this.#n={...this.#n,...e};for(let t 
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#c);r.of==="status"&&queueMicrotask(
 ()=>o(this.#n)),this.#n.suspended&&(r.of==="presence"&&queueMicrotask(()=>o({})),r.of==="typing"&&queueMicrotask(()=>o([])))}}async#m(e){
 for(;this.#l;)await this.#l;return e()}#g(e){return this.#m(()=>{let t=e().catch(r=>Promise.reject(Y(r,"STORE"))),i=()=>this.#l=
-void 0;return this.#l=t.then(i,i),t})}};var Wo="typing",Ho="typing.stop",md=2e3,fd=2*md,lr=class{constructor(e){this.changed=e}#e=new Map;of(e){return[...this.#e.
+void 0;return this.#l=t.then(i,i),t})}};var Ho="typing",Go="typing.stop",md=2e3,fd=2*md,lr=class{constructor(e){this.changed=e}#e=new Map;of(e){return[...this.#e.
 get(e)?.keys()??[]].sort(W)}start(e,t){let i=this.#e.get(e)??new Map;i.has(t)||this.changed(e),clearTimeout(i.get(t)),i.
 set(t,setTimeout(()=>this.stop(e,t),fd)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
 t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e,t]of this.#e)for(let i of t.keys())this.
 stop(e,i)}},cr=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+fd)&&this.reset(r);if(!t)return this.#e.
-delete(e)?Ho:void 0;if(!(i<(this.#e.get(e)??-1/0)+md))return this.#e.set(e,i),Wo}reset(e){this.#e.delete(e)}};function pd({kind:s,attributes:e,silent:t,tags:i}){let r=[...new Set(i)];Wt("tags",r);let n={...e};return(t||ai(r[0]))&&
+delete(e)?Go:void 0;if(!(i<(this.#e.get(e)??-1/0)+md))return this.#e.set(e,i),Ho}reset(e){this.#e.delete(e)}};function pd({kind:s,attributes:e,silent:t,tags:i}){let r=[...new Set(i)];Wt("tags",r);let n={...e};return(t||ai(r[0]))&&
 (n[he]??=""),i&&(n[Ue]=r.join(`
-`)),i?.length===0&&s!=="edit"&&delete n[Ue],n}var Go=3e3,Tu=5e3,$o=1e4,_u=3e4,Mu=4,Ou=8192,Su=32,Pu=4,Ru=6e4,bi=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
+`)),i?.length===0&&s!=="edit"&&delete n[Ue],n}var $o=3e3,Tu=5e3,Vo=1e4,_u=3e4,Mu=4,Ou=8192,Su=32,Pu=4,Ru=6e4,bi=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
 return this.factor*(e+(t>Ou?t/Mu:0))}ranOut(){this.factor=Math.min(2*this.factor,Su),this.#e=Date.now()}waited(e){let t=e<
-Go;t&&Math.abs(Date.now()-this.#e)<Ru||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},ur=class{constructor(e,t){
+$o;t&&Math.abs(Date.now()-this.#e)<Ru||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},ur=class{constructor(e,t){
 this.patience=e;this.watched=t;this.#d()}#e=new Map;#t=0;#i=0;#s;#n=!1;#r="waiting";#o=Date.now();#a;sent(e){if(e.ping)return this.#c();
 this.#t+=JSON.stringify(e).length,m(e.id)&&(this.#e.set(m(e.id),this.#t),this.#t=0,this.#r==="idle"&&this.#d())}heard(e){
 this.#r!=="idle"&&this.patience.waited(Date.now()-this.#o),this.#e.delete(m(e.id)),this.#i=e.coming_bytes??0,this.#n||=!!e.
-welcome,e.pong&&(this.#t=0),this.#e.size>0||this.#i>0?this.#d():this.stop()}measured(e){this.#s=Math.min(this.#s??Go,e)}stop(){
-this.#r="idle",clearTimeout(this.#a)}#d(){if(this.#r="waiting",this.#o=Date.now(),this.#n)return this.#u(Go+2*(this.#s??
+welcome,e.pong&&(this.#t=0),this.#e.size>0||this.#i>0?this.#d():this.stop()}measured(e){this.#s=Math.min(this.#s??$o,e)}stop(){
+this.#r="idle",clearTimeout(this.#a)}#d(){if(this.#r="waiting",this.#o=Date.now(),this.#n)return this.#u($o+2*(this.#s??
 0),()=>this.#l());this.#u(_u*Math.min(this.patience.factor,Pu),()=>this.#h(0))}#l(){this.#r="suspicious",this.watched.probe()}#c(){
-if(this.#r==="pinged")return;this.#r==="idle"&&(this.#o=Date.now());let e=this.#r==="suspicious"?Tu+2*(this.#s??0):$o;this.#r=
+if(this.#r==="pinged")return;this.#r==="idle"&&(this.#o=Date.now());let e=this.#r==="suspicious"?Tu+2*(this.#s??0):Vo;this.#r=
 "pinged",this.#h(this.watched.pongTime()??e)}#h(e){let t=[...this.#e.values()].reduce((o,a)=>o+a,this.#t+this.#i),i=this.
 patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.silent()};if(i===0)return n();this.#u(i,()=>Date.
 now()>r+1e3?this.#u(1e3,n):n())}#u(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var Pt="NOT_ATTEMPTED";function I(s){return!s||s.title===Pt?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
@@ -208,7 +208,7 @@ get(t);this.#t.delete(t),i?.(e)}#g(e,t){let i=++this.#o;return this.#t.set(i,t),
 if(this.#r)return;let i=setTimeout(()=>this.#e.delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#T(e){let t=this.welcomed&&
 e.title==="INVALID_ARGUMENT"?this.#i.splice(0,mr):[];for(let i of t)i.reject(new Gt(e));this.end(new Gt(t.length>0?{...e,
 retry_after_millis:0}:e))}#x(e){let t=Date.now(),i=t-Math.min(this.#l,this.#c),r=this.upgraded&&t-this.#h<Du&&i>=0&&i<e,
-n=t+e-(r?i:0);r||this.probe(),this.#w(n-t,()=>{Date.now()>n+e+$o?this.end(z("the device has slept")):this.#x(e)})}#_(e,t){
+n=t+e-(r?i:0);r||this.probe(),this.#w(n-t,()=>{Date.now()>n+e+Vo?this.end(z("the device has slept")):this.#x(e)})}#_(e,t){
 let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#n.clockStep??1,n=Math.round(m(t.clock_millis)+r/2-e-i),
 o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;m(t.clock_millis)&&(!a||o<=a.clockError||d)&&
 (this.#u={clockOffset:n,clockError:o}),this.#h=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#k({
@@ -237,7 +237,7 @@ this.#s=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instan
 nt)return this.#h("stopped",e);let t=e instanceof Gt?e.problem:void 0;if(t?.title==="REPLACED"&&this.#o)this.#o=!1;else if(!I(
 t)||t?.status===401&&!this.options.token)return this.#h("stopped",e);let i=Math.random()*Math.min(Au*2**this.#i++,bd);this.#h(
 "connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var f=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),R=s=>f(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
-i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function Vo(s,e){return e.last<e.first||(w(s,e.first)?.
+i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function zo(s,e){return e.last<e.first||(w(s,e.first)?.
 last??-1)>=e.last}function O(s,e){if(e.last<e.first)return s;let t=[],i=[];for(let r of s)r.last+1<e.first?t.push(r):r.first>
 e.last+1?i.push(r):e=f(Math.min(r.first,e.first),Math.max(r.last,e.last));return[...t,e,...i]}function _(s,e){if(e.last<
 e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(f(i.first,Math.min(i.last,e.first-1))),i.last>e.last&&t.
@@ -312,7 +312,7 @@ this.#n.set(r,n),this.#p(o=>o.of==="presence"&&o.users.includes(r))}take(e){if(t
 d"&&!e.new.silent&&this.#r.stop(e.timeline,C(e.new.sender)),(e.kind==="history_changed"||e.kind==="diverged"||e.kind==="\
 deleted")&&(this.#o.clear("timeline"in e?e.timeline:void 0),this.#f()),e.kind!=="news"||!this.#d)return;let{receipt:t,signal:i,
 receipt_counts:r}=e.frame;r&&!this.#d.watched.includes(r.timeline)&&this.#h(r),t&&this.#c(t);let n=C(i?.sender);if(!(!i||
-!n||n===this.user))for(let o of i.timelines??[])i.type===Wo&&this.#r.start(o,n),i.type===Ho&&this.#r.stop(o,n)}overlaid(e){
+!n||n===this.user))for(let o of i.timelines??[])i.type===Ho&&this.#r.start(o,n),i.type===Go&&this.#r.stop(o,n)}overlaid(e){
 let t=this.#a.over(e),i=this.#o.find(e.timeline.id)?.readBy(e.messages);return{...e,...t&&{streamed:t},...i&&{readBy:i}}}end(){
 this.#s.clear(),this.disconnected()}#c(e){let t=this.#o.find(e.timeline);t?.counts&&C(e.reader)!==this.user&&this.#h({timeline:e.
 timeline}),t?.take(e)}#h(e){this.#o.find(e.timeline)?.count(e),this.source.overlayChanged?.(e.timeline),this.#f()}#u(e,t,i,r){
@@ -331,10 +331,10 @@ beneath.has(t)?(this.beneath.set(t,n),[t,k.OnScreen]):[t,n]}leave(e){let t=[...t
 i,r]of t)r.size===1&&this.forget(i);return t.filter(([i])=>this.#e.has(i)).map(([i])=>this.follow(e,i,k.Background))}forget(e){
 this.#e.delete(e)}*review(e,t,i){for(let[r,n]of this.beneath)e.has(r)||(this.beneath.delete(r),n!==k.OnScreen&&t(r)===k.
 OnScreen&&(yield[r,n]));for(let r of e){let n=t(r),o=this.beneath.has(r);(n===void 0?o||!i:o&&n===k.OnScreen)||(this.beneath.
-set(r,n??k.Background),yield[r,k.OnScreen])}}};var zo="v",Tr=class{constructor(e,t){this.disk=e;this.follow=t;this.priorities=new xr;this.#e="{}"}#e;async load(){let[e={}]=await ne(
-this.disk,zo,zo);this.#e=JSON.stringify(e),this.priorities.beneath=new Map(Object.entries(e))}async apply(e){for(let t of e)
+set(r,n??k.Background),yield[r,k.OnScreen])}}};var Ko="v",Tr=class{constructor(e,t){this.disk=e;this.follow=t;this.priorities=new xr;this.#e="{}"}#e;async load(){let[e={}]=await ne(
+this.disk,Ko,Ko);this.#e=JSON.stringify(e),this.priorities.beneath=new Map(Object.entries(e))}async apply(e){for(let t of e)
 this.#t(),await this.follow(...t);this.#t(),this.disk.riders.size>0&&await this.disk.commit({deletes:[],puts:new Map})}#t(){
-let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(zo,e),this.#e=e}};function Z(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
+let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(Ko,e),this.#e=e}};function Z(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
 r}function ki(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var xi=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
 !s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,Vt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
 e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),_d=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
@@ -343,7 +343,7 @@ t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="re
 if(!Mt(r)||ct(s,r)||r.seqId>0&&r.seqId<=u(s.newest))continue;let n=r.clientTime||void 0;i=Z({timeline:s.id,message_id:r.
 id,sender:r.sender??t,client_time:n},r)}return i===s.newest?s:{...s,pendingNewest:i}}function Od(s,e,t){let i=new Map(e.map(r=>[r.timeline,[]]));for(let r of e)i.get(r.timeline).push(r);return s.flatMap(r=>{
 let n=i.get(r.id)?.filter(l=>!Zs(r,l))??[],o=r.listed||r.left||r.role||r.announced>0||n.length>0,a=r.hidden&&!n.some(l=>Mt(
-l)||qo(l));if(!o||a||r.id==="settings/"+C(t))return[];let d=n.filter(qo).length;return Md(d>0?{...r,failed:d}:r,n,t)})}var Wu=s=>s.
+l)||jo(l));if(!o||a||r.id==="settings/"+C(t))return[];let d=n.filter(jo).length;return Md(d>0?{...r,failed:d}:r,n,t)})}var Wu=s=>s.
 unread>0||s.markedUnread&&!s.hidden;function hs(s){let e=s.filter(n=>n.listed&&Wu(n)&&Xs(n.id)),t=e.filter(n=>!n.muted),
 i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialogs:e.length,badgeDialogs:t.length};for(let{unreadMentions:n,
 muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=(r.mutedMentions??0)+n));return r}var _r=class{constructor(e){this.subject=e}#e=new Set;add(e,t){let i={query:e,observer:t,due:!1};return this.#e.add(i),this.#t(
@@ -362,9 +362,9 @@ new M("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=s
 `the sync took over ${i} ms${d}`)),Math.min(i,2**31-1));t?.addEventListener("abort",a),r.push(()=>clearTimeout(c),()=>t?.
 removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:y})=>d=y?": "+y.message:""));let h=()=>r.push(s.observe(
 {of:"synced"},n,p)),p=y=>{if(y.reason!==Pd)return o(y);d=": "+y.message;let x=setTimeout(h,1e3);r.push(()=>clearTimeout(
-x))};h()}).finally(()=>r.forEach(n=>n()))}async function Ko(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
+x))};h()}).finally(()=>r.forEach(n=>n()))}async function Jo(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
 reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Pd,zs(i.problem).message);if(i.problem&&e.
-length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>Ko(s,d,t)))).flat()}let{
+length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>Jo(s,d,t)))).flat()}let{
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
 map(a=>({head:{timeline:a.timeline,seq_id:a.last_seq_id}}))}var Or=class{#e=new Set;add(e){return this.#e.add(e),()=>{this.#e.
 delete(e)}}get waiting(){return this.#e.size>0}review({phase:e,error:t},i){let r=e!=="online"&&e!=="connecting";for(let n of this.#e)
@@ -408,15 +408,15 @@ values())this.ledger.isSynced(p)||(p.unreadMentions||h&&p.unread>0)&&(this.ledge
 1){this.#t=!0;return}else this.#s(l?.title??"");c.unsent=c.unsent.filter(h=>!r.some(({user:p,blocked:y})=>p===h.user&&y===
 h.blocked)),this.#t&&=c.unsent.length>0,this.#r()})}};function B(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
 t):void 0}var fs={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},Ti={muted:void 0,
-mutedUntilMillis:void 0,notificationLevel:void 0},Jo=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
+mutedUntilMillis:void 0,notificationLevel:void 0},Qo=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
 s.notificationLevel===e.notificationLevel;function zt(s,e){let t=typeof e.muted=="boolean"?e:s;return B({...s,muted:t?.muted,
 mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&fs[t.notificationLevel]&&t.notificationLevel,
 pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:B({...s?.attributes,...e.attributes})})}
-function _i(s,e){let t={...s,attributes:B(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Jo(t,e)&&Object.assign(t,Ti),
+function _i(s,e){let t={...s,attributes:B(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Qo(t,e)&&Object.assign(t,Ti),
 t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),B(t)}function Pe(s={},e){
 if(!e)return s;let t=zt(s,e),i=e.muted===void 0?s.timed:void 0;return B({...t,timed:i,attributes:B(t?.attributes,r=>e.attributes?.[r]===
 "")})??{}}function Rr(s={},e){let t=Pe(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
-some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var Qo=({payload:s})=>({
+some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var Yo=({payload:s})=>({
 muted:s===xe("true")});var ps=s=>s.forward?s.first:s.last,ye=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),Mi=s=>s.summaries.length+s.tags.
 size>0,gs=()=>({pages:[],unrevised:[],fresh:ye(),asking:ye(),wished:ye(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
 void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function bs(s,e=0){let t=ie(s,{}),i=_(t.gaps,f(e+1));s.selections=s.quietReactions&&
@@ -449,16 +449,16 @@ i?.compacted)return e.digest??"";let r=new Ci(`tidemark ${t?"reference":i?"revis
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await ht(
 e),32).raw([0]),r.hash(16)}async function Qt(s,e){let t=await Vu(s,e).catch(()=>"");return!!t&&t===e.digest}var Ct=s=>D(s.expires_at),Li=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ve=s=>!!s?.revision?.expired;async function Ir(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Z(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await ht(
-s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Xo=(s,e)=>Math.floor(s[e].first/Ku),Ed=(s,e)=>rr(s,Xo(e.intervals,0))+e.list,Yo=s=>[rr(s,0),rr(s,Number.
+s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Zo=(s,e)=>Math.floor(s[e].first/Ku),Ed=(s,e)=>rr(s,Zo(e.intervals,0))+e.list,Xo=s=>[rr(s,0),rr(s,Number.
 MAX_SAFE_INTEGER)],Ju=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Ld(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
-gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var qr=class{#e=new Map;async read(e,t){let i=await ne(e,...Yo(t.id));this.#e.
+gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var qr=class{#e=new Map;async read(e,t){let i=await ne(e,...Xo(t.id));this.#e.
 set(t.id,new Map(i.map(r=>[Ed(t.id,r),r]))),Ld(t,(r,n)=>i.flatMap(o=>o.list===r?o.intervals:[]).concat(n)),delete t.shelved}write(e,t){
-let i={...t,newest:void 0},r=new Map;Ld(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>zu;l++){if(Xo(a,l)===Xo(a,d))
+let i={...t,newest:void 0},r=new Map;Ld(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>zu;l++){if(Zo(a,l)===Zo(a,d))
 continue;let c={list:o,intervals:a.slice(d,l)};r.set(Ed(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
-keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(Yo(t.id));for(let[
+keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(Xo(t.id));for(let[
 o,a]of r)Ju(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
-this.#e.delete(t)&&e.deletes.push(Yo(t))}};var At={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ws={...At,subscribed:!1,probed:!1,unaccounted:!1,
+this.#e.delete(t)&&e.deletes.push(Xo(t))}};var At={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ws={...At,subscribed:!1,probed:!1,unaccounted:!1,
 movedBack:!1,lowers:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function qi(s){let e=new Map(
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var ji="broadcast",mt=-1/0;function Fi(s,e){
 return Object.assign(_e(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ws,
@@ -466,13 +466,13 @@ expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:gs(),brought:0,untold:
 !!s.joinedMillis;function se(s){s.doubt||=T.Suspected}function tt(s,{first:e,last:t}){s.wanted=O(s.wanted,f(Math.max(e,j(
 s)),Math.min(t,s.complete)))}function Et(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(_,s.wanted)),s.wanted}
 var Ui=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Lt(s){
-s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function Zo(s){s.markedUnread&&(s.unsent=zt(
-s.unsent,{markedUnread:!1}))}var $e=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function jr(s){
-!s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Fr(s,e,t){s.threads&&={...s.threads,latest:s.
+s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function jr(s){s.markedUnread&&(s.unsent=zt(
+s.unsent,{markedUnread:!1}))}var $e=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function Fr(s){
+!s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Ur(s,e,t){s.threads&&={...s.threads,latest:s.
 threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Yt=s=>s.intervals.at(-1)?.last??0,Re=s=>Math.max(s.
 complete,Yt(s));function ea(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?f(s.quietRun.first,e.last):e)}
 var ta=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var qd=_e(""),jd=Object.keys(qd),Id=[...jd,...nd],ia=256,Xt=(s=[],e)=>s.filter(t=>t!==e),Zt=(s,e)=>[...Xt(s,e),e].slice(
--ia),Nr=256,sa=128,Qu=1e4,Ur=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
+-ia),Br=256,sa=128,Qu=1e4,Nr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
 strangers:0};this.timelines=new Map;this.pending=new Set;this.changedSinceList=new Set;this.blocked=new Set;this.hasDialog=
 new Map;this.unknownSources=new Set;this.unreviewed=[];this.shelves=new qr;this.setBack=0;this.now=0;this.touched=new Set;
 this.#e=new Map;this.settings="settings/"+e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}#e;async load(){
@@ -521,7 +521,7 @@ n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersTo
 this.refersToConversation(t))return!1;let i=e.withheld;if(e.wanted=_(e.wanted,f(u(t),u(t))),i.until=this.clusterMillis()+
 Qu,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);return r>i.last&&Object.assign(i,{last:r,millis:D(
 t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=
-i,i=Math.min(2*i,Nr))yield*await this.read(e,f(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
+i,i=Math.min(2*i,Br))yield*await this.read(e,f(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
 void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(as(e.id),JSON.stringify(e.newest)):this.deleteKey(as(e.
 id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=r.digest),(!i||await Qt(
 i,t))&&(!n||Qt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",timeline:e.id,to:t}),se(
@@ -531,7 +531,7 @@ return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
 this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
 Zt:Xt)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(At);for(let t of this.timelines.values())
-e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var Fd=s=>Oe(s)||!!s.adrift&&s.reason===V,Br=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var Fd=s=>Oe(s)||!!s.adrift&&s.reason===V,Wr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.unsure=!1;this.#e=0;this.#t=""}#e;#t;load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||this.
 outbox.operations.some(Fd);for(let n of t.values())n.found=Ar(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
 r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
@@ -542,30 +542,30 @@ busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.led
 r<=this.#e||ar(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.operations.filter(
 t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(e);continue}
 e.maybe=!0,this.outbox.end(e,Fd(e)?me:e.reason)}this.blocks.dropFound(me);for(let e of[...this.ledger.timelines.values()].
-sort((t,i)=>W(t.id,i.id)))e.found&&Lr(this.ledger,e,e.found,me)}};function Ni(s,e){return be(e)&&!e.revision?.redacted&&!e.source?.gone&&C(e.sender)!==s.config.user}function Bi(s,e){return Io(
-e,s.config.user)&&!s.blocked.has(C(e.sender))}var It={unread:0,unreadMentions:void 0,nextMention:void 0},Wr={unread:0,unreadMentions:0,
-latest:[],partial:!1};function De(s,e){s.mainLine?s.mainLine=B(e):Object.assign(s,e)}function Hr(s,e,t,i,r=e.read){u(i)<=
+sort((t,i)=>W(t.id,i.id)))e.found&&Lr(this.ledger,e,e.found,me)}};function Ni(s,e){return be(e)&&!e.revision?.redacted&&!e.source?.gone&&C(e.sender)!==s.config.user}function Bi(s,e){return qo(
+e,s.config.user)&&!s.blocked.has(C(e.sender))}var It={unread:0,unreadMentions:void 0,nextMention:void 0},Hr={unread:0,unreadMentions:0,
+latest:[],partial:!1};function De(s,e){s.mainLine?s.mainLine=B(e):Object.assign(s,e)}function Gr(s,e,t,i,r=e.read){u(i)<=
 r||!Ni(s,i)||ct(e,i)||(t.unread++,Bi(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function Yu(s,e,{
-revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||Io({attributes:i},s.config.user))}function Ud(s,e,t){let i=u(
+revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||qo({attributes:i},s.config.user))}function Ud(s,e,t){let i=u(
 t);if(i===e.counted&&e.stale&&(e.uncounted=!0),!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||t.revises?.redacted||
-Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Hr(s,e,e.mainLine??e,t),e.counted=i}}async function Nd(s,e,t,i,r){
+Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Gr(s,e,e.mainLine??e,t),e.counted=i}}async function Nd(s,e,t,i,r){
 if(r<=Math.max(e.counted,e.complete))return;e.counted=r;let n=Math.max(e.read+1,j(e)),o=f(Math.min(i,n),Math.max(i,n)-1);
-if(!Gr(e,o.first,o.last))return;let[a,d]=[{...It},n<i?1:-1];for(let y of await s.read(e,o))Hr(s,e,a,y,0);let l=Math.max(
+if(!$r(e,o.first,o.last))return;let[a,d]=[{...It},n<i?1:-1];for(let y of await s.read(e,o))Gr(s,e,a,y,0);let l=Math.max(
 0,t.unread+d*a.unread),c=Math.max(0,(t.unreadMentions??0)+d*(a.unreadMentions??0))||void 0,h=n<i&&a.nextMention||(t.nextMention??
 0),p=h<n?(e.mainLine??e).nextMention??0:h;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Bd(s,e,t){if(ct(e,
-t))return Xu(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...It}];Hr(s,e,r,t);let n=Math.max(0,i.unread-r.unread),
+t))return Xu(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...It}];Gr(s,e,r,t);let n=Math.max(0,i.unread-r.unread),
 o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;De(e,{unread:n,unreadMentions:o,nextMention:o&&i.nextMention})}
 function Xu(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===L(t));if(!r?.unread||u(t)<r.firstUnread||u(t)>r.last||
 !Ni(s,t))return;let n=Math.min(r.unreadMentions,Number(Bi(s,t))),o=a=>({...a,unread:Math.max(0,a.unread-1),unreadMentions:Math.
 max(0,a.unreadMentions-n)});e.threads={...o(i),latest:i.latest.map(a=>a===r?o(r):a)},i.nextMention===u(t)&&(e.threads.nextMention=
-0)}function Gr(s,e,t){for(let i=e;i<=t;){let r=w(s.intervals,i)??Dr(s,i);if(!r)return!1;i=r.last+1}return!0}async function ks(s,e,t){
-let i=Math.max(e.read+1,j(e)),r=e.selections&&e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;if(!Gr(e,i,r))return[];
-let n={...It},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;Hr(s,e,n,a),o||=!!s.account.terms&&n.unread>d&&L(
+0)}function $r(s,e,t){for(let i=e;i<=t;){let r=w(s.intervals,i)??Dr(s,i);if(!r)return!1;i=r.last+1}return!0}async function ks(s,e,t){
+let i=Math.max(e.read+1,j(e)),r=e.selections&&e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;if(!$r(e,i,r))return[];
+let n={...It},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;Gr(s,e,n,a),o||=!!s.account.terms&&n.unread>d&&L(
 a)>0}return[n,o]}async function Wd(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),[i,r]=await ks(
 s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},e.
 stale=!0),(!r||e.rewound||i.unread<=(e.mainLine??e).unread+t-e.counted)&&De(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.
 uncounted=!1}var it={awaited:150,crowded:2e3,idle:5e3},Hd=1e3;function Gd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
-e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Hd)-Hd}var Wi=class{constructor(){this.reportAt=1/0;this.unreported=0}};var Vr=400,$r=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Wi;this.fencedBy=
+e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Hd)-Hd}var Wi=class{constructor(){this.reportAt=1/0;this.unreported=0}};var zr=400,Vr=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Wi;this.fencedBy=
 "";this.lastId=0;this.waiting=new Map;this.busy=new Set;this.greeted=!1;this.live=!1;this.hasState=!1;this.ahead=new Map;
 this.listed=!1;this.changed=!1;this.compared=!1;this.paged=!1;this.attempting=[];this.hashes=!1;this.unfollowed=[];this.
 pausedUntil=mt;this.outboxPausedUntil=mt;this.grants=0;this.acceptsWithheld=!1;this.blocksVersion=void 0;this.#e=0}#e;connect(e){
@@ -595,22 +595,22 @@ let i=this.ledger.account.forgotten??[];t!==i.includes(e)&&(t?i.length<ia?this.l
 this.ledger.account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}unfollow(e){e.subscribed&&this.up&&this.unfollowed.
 push(e.id),e.subscribed=!1}};var Ce=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function xs(s,e,t){return Ce(s,e)&&!q(e)&&t-
 e.complete>s.config.maxBehind}function $d(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function Vd(s,e){let t=m(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function zr(s){
+!1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function Vd(s,e){let t=m(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function Kr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var Ts=(s="")=>/^\d{1,15}$/.
 test(s)?m(s):0;function zd(s,{missed_seq_id:e,recalls:t}={}){Ge(s,Ts(e)),t==="none"&&Ge(s,s.complete+1)}function ra(s,e=""){
 let t={...s.attributes,[is]:e};s.attributes=B(t,i=>i===is&&!ge({attributes:t}))}var Kd=100,Jd=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
 nextMention:m(t.next_mention_seq_id),firstUnread:m(t.first_unread_seq_id),last:m(t.last_seq_id),activityMillis:D(t.active_at)})),
-Kr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function na(s,e){if(!e){s.threads=s.mainLine=void 0;return}jr(s);let t=Jd(s.id,e.latest),
+Jr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function na(s,e){if(!e){s.threads=s.mainLine=void 0;return}Fr(s);let t=Jd(s.id,e.latest),
 i=m(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>m(e.read_seq_id)&&
 t.length<Kd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:m(
 e.read_seq_id),unread:m(e.unread),unreadMentions:m(e.unread_mentions),nextMention:0,latest:t,partial:i}}function oa(s,e,t){
 Jt(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Ri(s,{follows:[{root:e,following:t}]})}
-var Jr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}async settleThreads(e){let{threads:t}=e,
+var Qr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}async settleThreads(e){let{threads:t}=e,
 {mainLine:i}=e;if(e.collapsedThreads=!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;return}let r=Math.
 max(Pi(e),j(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){let[p]=await ks(
 this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:p?.nextMention||c.nextMention}}let h=await this.#e(e,c,Math.max(
-r,l,Si(e,ce(c.root))));h?.unread&&Kt(e,c.root)!==!1&&n.push(h)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Kr(t.latest,
-l):0;return Math.max(0,Kr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,e.unread=i.unread+
+r,l,Si(e,ce(c.root))));h?.unread&&Kt(e,c.root)!==!1&&n.push(h)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Jr(t.latest,
+l):0;return Math.max(0,Jr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,e.unread=i.unread+
 a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(h=>h.unreadMentions).
 map(h=>h.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
 stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.last)return;let r=f(Math.max(
@@ -619,19 +619,19 @@ index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filte
 this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(d[0])}}listThreads(e){
 let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:Kd};this.link.ask("count",{list_threads:i},({list_threads:r,
 problem:n})=>{if(!r&&I(n))return this.link.pause(n);if(e.turn!==t||!e.threads)return;let o={...e.threads,partial:!1};r&&
-(o.latest=Jd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Kr(o.latest,"unread"),o.unreadMentions=Kr(o.latest,"unrea\
+(o.latest=Jd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Jr(o.latest,"unread"),o.unreadMentions=Jr(o.latest,"unrea\
 dMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.unreadMentions),this.ledger.change(e.id).
 threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.outbox.operations.some(t=>t.timeline===
 e.id&&(Oe(t)||t.state==="sending")&&Kt(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,es),i=r=>t.filter(n=>n.
 following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(e,{follow_threads:i(!0),leave_threads:i(
-!1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||Fr(e,n,e.announced),
+!1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||Ur(e,n,e.announced),
 await this.index.changeSummary(e,n,a=>a.following=o);Jt(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),
 Dt(e)})}};var _s=class{constructor(){this.#e=new Map;this.shown=new Set;this.#t=new Set}#e;#t;begin({timelines:e,changedSinceList:t}){
 for(let i of this.#e.size>0?t:e.keys()){let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#t.add(i),r.
 overtaken=!1)}this.shown.clear(),t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){
 let i=t?this.#e.keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(
-r)).sort(W)}};var Qd=64,Yr={with_previews:!0,max_bytes:262144},Yd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
-T.Restored&&!s.leftAt,Qr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
+r)).sort(W)}};var Qd=64,Xr={with_previews:!0,max_bytes:262144},Yd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
+T.Restored&&!s.leftAt,Yr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
 n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new _s;this.#e=Qd}#e;reset(){this.pageToken="",this.roll=new _s,
 this.#e=Qd}async#t(e,t,i=0){let r=m(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&Ui(e)&&
 !this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,Vd(e,t)),e.
@@ -652,13 +652,13 @@ m(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.rese
 account.missed&&Object.assign(r,At),r.listed=!0,na(r,e.threads),Dt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((eh(e)||
 this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.ledger.
 isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken)return this.link.relist();e.listed=!1,e.threads&&={...e.
-threads,...Wr},e.role||na(e);let i=this.ledger.account.missed||e.doubt===T.Restored;i||=t&&e.refused&&this.outbox.awaitsEcho(
+threads,...Hr},e.role||na(e);let i=this.ledger.account.missed||e.doubt===T.Restored;i||=t&&e.refused&&this.outbox.awaitsEcho(
 e),i||=t&&e.doubt!==T.NoDoubt,(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.
 unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1),!this.
 ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}#s(e,t){if(!e.with_previews||t?.title!==
 "INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(
-0,Vr),i=this.link.greeted&&this.#e>0,r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=th(
-t),o=qi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Yr};this.link.ask("count",{list_cursors:a},async({
+0,zr),i=this.link.greeted&&this.#e>0,r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=th(
+t),o=qi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Xr};this.link.ask("count",{list_cursors:a},async({
 list_cursors:d,problem:l})=>{if(!d)return this.#s(a,l);this.resets.takeHistory(d.history),this.link.greeted=!0;for(let c of d.
 cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
 [])o(c)&&await this.#n(this.ledger.change(c),n.get(c))})}async#n(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
@@ -677,19 +677,19 @@ return e.settingsVersion>=(s.settingsVersion??0)+l+2?t:{settings:a}}function sh(
 {};(s.rewound?t===0:s.freshRead)||((!s.rewound||s.read<t)&&(s.read=e,s.unsentRead=void 0),s.readAcked=Math.min(e,s.read),
 s.rewound=void 0,s.attempted=B(i),s.uncounted=!0)}function Zd(s,e){let{account:t}=s;for(let i of s.timelines.values())i.listed&&!i.dialog?.exists&&e.relist(),!(t.terms||i.
 intervals.length===0||i.timerSeconds!==void 0||s.isFeed(i.id))&&(s.change(i.id).termless=i.complete,i.unsummed=i.intervals,
-i.views.void=[]);t.mentions&&t.terms||(t.mentions=t.terms=!0,s.storeAccount(),e.relist())}var rh=200,nh=32768,el=64,oh=24*36e5,Xr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+i.views.void=[]);t.mentions&&t.terms||(t.mentions=t.terms=!0,s.storeAccount(),e.relist())}var rh=200,nh=32768,el=64,oh=24*36e5,Zr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.resets=n;this.cursors=o}#e={};get synced(){return!!this.#e.synced}isCurrent(){let{greeted:e,listed:t,busy:i,changed:r}=this.
 link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!r}beginListing(){this.cursors.reset(),Zd(this.ledger,this.link);
 for(let r of this.ledger.timelines.values())r.unseen||=r.stale;this.ledger.account.forgotten?.length&&this.link.relist();
 let{token:e,inboxMillis:t=0}=this.ledger.account,i=!e||Math.abs(this.ledger.now-t)>=oh;this.#e={probes:i,inboxAsked:i,inboxFrom:this.#t.
 complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===T.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
 inbox)}greet(){if(!this.link.hasState)return this.#s(nh);this.link.greeted=!1,this.#e.inboxAsked=!0,this.cursors.askCursors(
-[this.#t])}prepare(){if(!this.link.busy.has("count")){if(!this.link.hasState)return this.#s(Yr.max_bytes);!this.#e.probes||
+[this.#t])}prepare(){if(!this.link.busy.has("count")){if(!this.link.hasState)return this.#s(Xr.max_bytes);!this.#e.probes||
 this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([this.#t]))}}holdsInbox(e){return e===this.#t&&Ce(this.ledger,
 e)&&(!this.link.hasState||!!this.#e.probes&&!e.probed)}#i(e){return e>Math.min(el,this.ledger.config.maxBehind||el)}mayBeFlooded(){
 let{inboxFrom:e=0}=this.#e;return this.link.live||this.#t.probed?!1:Ce(this.ledger,this.#t)&&this.#i(this.#t.complete-e)}list(){
 let{inboxAsked:e,syncAt:t=0}=this.#e,i=this.link.listed&&!this.cursors.pageToken;i&&!this.link.changed||!this.link.hasWholeInbox()||
-(!this.ledger.account.token&&!e?this.greet():i&&this.ledger.now<t?this.ledger.wakeAt(t):this.#s(Yr.max_bytes))}#s(e){let t=!this.
+(!this.ledger.account.token&&!e?this.greet():i&&this.ledger.now<t?this.ledger.wakeAt(t):this.#s(Xr.max_bytes))}#s(e){let t=!this.
 link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.changed=!1,this.#e.syncAt=this.ledger.now+rh);
 let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.ledger.account.token,with_previews:!0,max_bytes:e};
 this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>r?this.#n(r,t):(this.link.listed&&=!t,I(n)||this.link.
@@ -700,7 +700,7 @@ ledger.endRefusals()),!this.link.listed||this.link.greeted||!this.blocks.isOutda
 inboxAsked;if(this.link.listed){if(e.from_start&&(!t||i&&this.link.hasState))return this.link.relist();this.#e.repeats||=
 e.from_start&&i,e.from_start&&!i&&(this.ledger.account.forgotten=void 0,this.ledger.storeAccount()),this.link.greeted=!0;
 for(let r of e.removed??[])this.#o(r,i);for(let r of e.dialogs??[]){let n=this.ledger.timelines.get(r.timeline),o=i&&(!n||
-n.left||!!n.joinedMillis&&!this.link.hasState);this.#e.repeats||=o||i&&n.role!==zr(r.role),o?this.link.ahead.set(r.timeline,
+n.left||!!n.joinedMillis&&!this.link.hasState);this.#e.repeats||=o||i&&n.role!==Kr(r.role),o?this.link.ahead.set(r.timeline,
 r):await this.#d(r)}e.has_more?this.cursors.pageToken=e.sync_token??"":this.link.listed&&await this.#a(e.sync_token)}}#o(e,t){
 this.link.setForgotten(e,!1);let i=this.ledger.change(e);i&&(i.dialog=void 0),t&&(!this.link.hasState||i&&!i.left)?(this.
 link.ahead.set(e,void 0),this.#e.repeats=!0):i&&this.cursors.takeUnlisted(i,!0)}async#a(e){if(!this.link.hasState){let t=0;
@@ -731,7 +731,7 @@ doubt===T.NoDoubt||this.#t.refused):!0}};function ah(s){return B({exists:!0,mute
 pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:m(s.hidden_before_seq_id),timed:!!s.muted_until||
 void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&li.find(e=>fs[e]===s.notification_level),joinedMillis:D(
 s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}function dh({digest:s,preview:e,last_seq_id:t}){
-return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,Zr=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
+return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,en=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
 clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=lh)){this.ledger.account.
 offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=0}}#t(e,t){let i=ft(
 e,D(t.server_time));return this.ledger.hasPassed(i)||(e.expiryDue=Math.min(e.expiryDue,i)),this.ledger.hasPassed(i)}async reviewLifetimes(){
@@ -751,7 +751,7 @@ this.ledger.drop(this.ledger.change(e.id),r),e.wanted=_(e.wanted,r),!(r.last<j(e
 id,from:j(e),to:r.last}),e.expired=r.last,e.expiredMillis=i,e.uncounted=!0)}async#o(e){let t=this.ledger.timelines.get(this.
 ledger.inbox);if(!(!t||this.ledger.isConversation(e.id)))for await(let i of this.ledger.walk(t,e.copiesFrom)){if(e.copiesFrom=
 u(i),i.source?.timeline!==e.id||i.source.gone)continue;if(!this.#t(e,i))return;let r={...Z(i,{}),source:{...i.source,gone:!0}};
-await this.ledger.put(this.ledger.change(t.id),r)}}};var uh=1e4,hh=256,en=class{constructor(e,t){this.ledger=e;this.index=t}async reviewTimers(e){e.blankMillis&&!this.ledger.
+await this.ledger.put(this.ledger.change(t.id),r)}}};var uh=1e4,hh=256,tn=class{constructor(e,t){this.ledger=e;this.index=t}async reviewTimers(e){e.blankMillis&&!this.ledger.
 hasPassed(e.blankMillis)&&!e.withheld.until&&!e.left&&await this.#i(this.ledger.change(e.id));let t=e.timers?.filter(i=>this.
 ledger.hasPassed(i.dueMillis))??[];t.length>0&&(this.ledger.change(e.id).timers=e.timers.filter(i=>!t.includes(i)));for(let{
 first:i}of t.sort((r,n)=>r.first-n.first))for(let r of await this.ledger.read(e,f(i,i+sa-1)))this.ledger.hasRunOut(r)?await this.
@@ -767,30 +767,30 @@ hh&&t>=j(e);i++){let r=Dr(e,t);if(r){t=r.first-1;continue}let n=await this.ledge
 e,n))return e.newest=n,!!n}return t<j(e)}async#i(e){e.blankMillis=void 0;for(let t of e.blanks??[])for(let i of await this.
 ledger.read(e,t))this.ledger.hasPassed(Ct(i))?e.blankMillis=Math.max(e.blankMillis??0,Ct(i)):(this.ledger.drop(e,R(u(i))),
 tt(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},Oi(e),e.views.void=[],He(e,()=>[]),e.unsummed=e.
-intervals}};var Hi=s=>Rt(s)===vi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),tn=s=>[ls,
-ds,vi].map(e=>s.filter(t=>Rt(t)===e)).filter(e=>e.length>0);var ei=s=>s.announced-s.complete,sn=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
+intervals}};var Hi=s=>Rt(s)===vi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),sn=s=>[ls,
+ds,vi].map(e=>s.filter(t=>Rt(t)===e)).filter(e=>e.length>0);var ei=s=>s.announced-s.complete,rn=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
 Ce(this.ledger,e)&&this.link.awaitsSync(),i=e.channel&&!Ce(this.ledger,e);return e.priority===k.Background&&(t||!i&&!this.
 link.hasWholeInbox())&&Et(e).length===0}allot(e){let{maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.
 catchesUp()&&Ce(this.ledger,n)&&!q(n)&&!n.refused&&ei(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
 void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.priority===k.Background?i.push(n):ei(n)>t&&this.#e(n,t))}if(i.reduce(
-(n,o)=>n+ei(o),0)<=t)return;let r=t;for(let n of tn(i.sort((o,a)=>ei(o)-ei(a))))for(let[o,a]of n.entries()){let d=Math.min(
+(n,o)=>n+ei(o),0)<=t)return;let r=t;for(let n of sn(i.sort((o,a)=>ei(o)-ei(a))))for(let[o,a]of n.entries()){let d=Math.min(
 ei(a),Math.floor(r/(n.length-o)));r-=d,this.#e(a,Math.min(Math.max(1,d+a.brought),t))}}#e(e,t){e.allowance={last:e.announced,
 messages:t,streamed:e.subscribed||this.link.live,newestMillis:0},!e.withoutReactions&&ei(e)>t&&this.link.unfollow(e)}async catchUpOf(e){
 let t=e.allowance;if(!t)return{last_seq_id:String(e.announced)};let i={last_seq_id:String(t.last),skip_above:String(t.messages)};
 if(e.id!==this.ledger.inbox)t.newestMillis=await this.#t(e);else{if(t.streamed)return i;if(t.newestMillis===0)for(let r of this.
 ledger.timelines.values())t.newestMillis=Math.max(t.newestMillis,await this.#t(r),D(r.newest?.server_time))}return{...i,
-newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return D((await this.ledger.get(e,Yt(e)))?.server_time)}};var mh=16,fh=6e5,tl=s=>s.activityMillis+(s.subscribed?fh:0),rn=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
+newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return D((await this.ledger.get(e,Yt(e)))?.server_time)}};var mh=16,fh=6e5,tl=s=>s.activityMillis+(s.subscribed?fh:0),nn=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
 t)||this.has(t)||(this.#e.push(t),this.#e.length<=mh))continue;let i=this.#e.sort((r,n)=>tl(n)-tl(r)).pop();i.unwatched&&
 this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Hi(e)&&
-this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var ph=256,aa=1e3,il=8,gh=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],nn=class{constructor(e,t,i,r,n,o,a){
+this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var ph=256,aa=1e3,il=8,gh=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],on=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}#e=0;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=this.#t(
 e).slice(0,ph),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:m(r[l].after_seq_id),stored:Yt(
 d)}));this.ledger.stats.pulls++;let o=qi(i),a={reader:this.ledger.config.user,limit:aa,have:r};this.link.ask("pull",{sync:a},
 async({sync:d,problem:l})=>{if(d)return this.#n(n,o,d);let c=i.find(({id:h})=>h===l?.metadata?.timeline);if(!c)return this.
 link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.
-refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=tn(
+refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=sn(
 e.filter(o=>!t(o)));if(i.length<2)return e;let r=++this.#e,n=i.at(r%il?0:r%il**2?1:-1);return e.filter(o=>t(o)||Rt(o)===
 Rt(n[0]))}async#i(e){let t=this.holes.missing(e);this.holes.beginPull(e),(e.allowance||e.quietReactions&&this.link.catchesUp())&&
 (t=_(t,f(e.complete+1)));let i=t[0]?t[0].first-1:e.complete,r={timeline:e.id,after_seq_id:String(i),priority:gh[e.priority]};
@@ -802,7 +802,7 @@ i.history);let r=new Map(i.timelines?.map(n=>[n.timeline?.timeline,n]));for(let 
 let a=r.get(o.id),d=this.ledger.change(o.id).floor;if(q(o))continue;if(await this.stream.raiseFloor(o,Math.max(m(a?.timeline?.
 first_seq_id),m(a?.cursor?.floor_seq_id))),u(a?.caught_up)>n.after){await this.#s(n,a);continue}let l=a?.messages??[];await this.
 stream.fill(o,l,a?.previous_digest);for(let c of l)await this.stream.take(o,{message:c});l.length===0&&o.floor===d&&!(a??
-i).has_more&&se(o)}for(let{t:n}of e)this.holes.endPull(n)}};var bh=256,sl=32,rl=8,yh=1e3,on=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}#e=new Set;#t=0;#i;reset(){
+i).has_more&&se(o)}for(let{t:n}of e)this.holes.endPull(n)}};var bh=256,sl=32,rl=8,yh=1e3,an=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}#e=new Set;#t=0;#i;reset(){
 this.#e.clear(),this.#t=0,this.#i=void 0}opens({id:e,priority:t}){let i=t===k.OnScreen&&this.ledger.isConversation(e)&&!this.
 ledger.isFeed(e);return this.link.v2&&i&&(this.#e.has(e)||this.#e.size<sl)}lacks(e){let t=e.priority===k.Background;return e.
 unfollowable||e.allowance||t&&!this.channels.has(e)||Hi(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==
@@ -825,7 +825,7 @@ if(e.subscribed=!1,this.#e.delete(e.id),e.channel&&this.link.resync(),!e.left){i
 RMISSION_DENIED"){e.resubscribed=!0;return}e.unfollowable=this.link.failedFor(e,t),this.link.live||=e.unfollowable&&e.id===
 this.ledger.inbox}}#a(){this.link.unfollowed=this.link.unfollowed.filter(e=>!this.ledger.timelines.get(e)?.subscribed)}#d(e,t){
 this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var vh=16,wh=6e4,Ms=s=>({count:m(s?.count),last:m(s?.last_seq_id),read:m(s?.read_seq_id),unread:m(s?.unread),firstUnread:m(
-s?.first_unread_seq_id)}),dn=s=>({seq:s,at:0,reactions:[],replies:Ms()}),an=class{constructor(e){this.ledger=e}storeSelection(e,t){
+s?.first_unread_seq_id)}),ln=s=>({seq:s,at:0,reactions:[],replies:Ms()}),dn=class{constructor(e){this.ledger=e}storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>wh,n=i.slice(0,-vh).filter(r);for(let{tag:a}of n)a!==
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!Vt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=R(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
@@ -843,7 +843,7 @@ toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,L(t),({replies:i})=>{i.co
 let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>Vt(a,{})||!cs(a,i)||t.expired;He(e,a=>n(a)?a.gaps:_(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||Ii(o)||m(o.revision?.revision)+1!==m(t.revision))&&Oi(e),Cr(e,o),Cr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,Ot(e.id,t),Ot(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
-let r=Ot(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=dn(t);n?a=JSON.
+let r=Ot(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=ln(t);n?a=JSON.
 parse(n):o||(a=(await this.readSummaries(e,R(t)))[0]??a),await i(a),e.views.void=_(e.views.void,R(t)),this.ledger.batch.
 puts.set(r,JSON.stringify(a))}#i(e,t,i){return e.views.reacted=t,this.changeSummary(e,i.target,r=>t>Math.max(r.at,r.toldAt??
 0)&&da(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
@@ -864,32 +864,32 @@ n||l.lacks===0&&(le||qe))break;le&&l.messages.push(A),!ee&&H(A)&&(l.reactions=O(
 readBack(e,{tag:t},f(n,i.last),1/0,1/0),a=o.messages.filter(d=>Ni(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
 firstUnread:u(a[0])}}};function kh(s,e,t){for(let i of Se(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function da(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
-s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var xh=200,cn=256,ln=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
+s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var xh=200,un=256,cn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
 let i=this.ledger.timelines.get(e);return i?.unread===0&&!i.markedUnread&&ta(i,i.read,Math.min(t,Re(i)))?void 0:this.ledger.
 change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,Re(i));i.mainOnly&&r>Math.max(i.threads?.read??
 i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(it.awaited),i.unsentRead=r,i.freshRead=!0),this.#i(
-i,t)}markMainRead(e,t){let i=this.#t(e,t);i&&(jr(i),this.#i(i,t))}holdsRead(e){return $e(e)&&this.link.awaitsSync()&&(!this.
+i,t)}markMainRead(e,t){let i=this.#t(e,t);i&&(Fr(i),this.#i(i,t))}holdsRead(e){return $e(e)&&this.link.awaitsSync()&&(!this.
 link.paged||!!e.rewound||this.link.ahead.has(e.id))}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,i=Math.
 max(e.unsentRead??0,e.mainOnly?0:t);return{...i>0&&{read_seq_id:String(i)},...t>i&&{main_read_seq_id:String(t)}}}#i(e,t){
 Math.min(t,Re(e))<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(it.awaited),e.read=Math.min(t,Re(e)),e.freshRead=
-!0,e.uncounted=!0,Zo(e))}owesStored(e){return ta(e,e.delivered,e.complete)?!1:!q(e)&&!e.unackable&&e.complete>e.delivered&&
+!0,e.uncounted=!0,jr(e))}owesStored(e){return ta(e,e.delivered,e.complete)?!1:!q(e)&&!e.unackable&&e.complete>e.delivered&&
 this.ledger.acknowledges(e.id)}clear(e,t,i){return e.clearedIds=i.length>0?i:void 0,this.#s(e,Math.max(e.complete,u(e.newest),
 e.unreadThreads?.[0]?.last??0)+1,t)}async clearArrived(e,t){let i=(a="")=>e.clearedIds.includes(a),r=(await this.ledger.
-read(e,f(j(e),e.complete))).filter(be),n=0;for(;r[0]&&i(r[0].message_id)&&Gr(e,j(e),u(r[0]));)n=u(r.shift());let o=r.length>
+read(e,f(j(e),e.complete))).filter(be),n=0;for(;r[0]&&i(r[0].message_id)&&$r(e,j(e),u(r[0]));)n=u(r.shift());let o=r.length>
 0?[]:t.filter(a=>i(a));e.clearedIds=o.length>0?o:void 0,n>0&&await this.#s(e,n+1,(e.hiddenAt??0)>=e.floor&&r.length===0)}async#s(e,t,i){
-(t>e.floor||e.dropped)&&(e.cleared=t,e.clearedTo=t,Zo(e),await this.stream.raiseFloor(e,t)),i&&(e.hiddenAt=e.floor,e.hiding=
-!0,e.revived=void 0)}clearsByUpdate(e){return!!(e.cleared??e.hiding)&&(!!e.left||!!e.role&&!e.rewound)}sendClear(e){let t=e.
-cleared??0,i=e.hiding?e.hiddenAt??0:0;this.link.updateDialog(e,{floor_seq_id:String(t),hide_before_seq_id:String(i)},r=>{
-!e.left&&!r&&(this.#o(e.id),e.hiding&&e.announced>=e.hiddenAt&&this.link.resync()),!e.left&&r&&r!=="PERMISSION_DENIED"&&
-se(e),e.unackable=e.left?r==="PERMISSION_DENIED"&&!e.leftAt:!!r,!e.unackable&&(t>=(e.cleared??0)&&(e.cleared=void 0),i>=
-(e.hiddenAt??0)&&(e.hiding=void 0))})}takeHidden({timeline:e="",floor_seq_id:t}){let i=this.ledger.timelines.get(e);i&&m(
-t)>(i.hiddenAt??0)&&(this.ledger.change(e).hiddenAt=m(t))}async takeReceipt(e){let t=e.receipt;if(t.reader===this.ledger.
+(t>e.floor||e.dropped)&&(e.cleared=t,e.clearedTo=t,jr(e),await this.stream.raiseFloor(e,t)),i&&(e.hiddenAt=e.floor,e.hiding=
+!0,e.revived=void 0,jr(e))}clearsByUpdate(e){return!!(e.cleared??e.hiding)&&(!!e.left||!!e.role&&!e.rewound)}sendClear(e){
+let t=e.cleared??0,i=e.hiding?e.hiddenAt??0:0;this.link.updateDialog(e,{floor_seq_id:String(t),hide_before_seq_id:String(
+i)},r=>{!e.left&&!r&&(this.#o(e.id),e.hiding&&e.announced>=e.hiddenAt&&this.link.resync()),!e.left&&r&&r!=="PERMISSION_D\
+ENIED"&&se(e),e.unackable=e.left?r==="PERMISSION_DENIED"&&!e.leftAt:!!r,!e.unackable&&(t>=(e.cleared??0)&&(e.cleared=void 0),
+i>=(e.hiddenAt??0)&&(e.hiding=void 0))})}takeHidden({timeline:e="",floor_seq_id:t}){let i=this.ledger.timelines.get(e);i&&
+m(t)>(i.hiddenAt??0)&&(this.ledger.change(e).hiddenAt=m(t))}async takeReceipt(e){let t=e.receipt;if(t.reader===this.ledger.
 hiddenReader())return this.takeHidden(t);if(t.reader===this.ledger.config.user){let i=this.ledger.change(t.timeline),r=m(
 t.read_seq_id);i&&(r<i.readAcked||i.movedBack&&r>i.read)&&(i.stale=!0,i.overtaken=!0),i&&await this.takeMarks(i,r,m(t.floor_seq_id))}
 this.ledger.emit({kind:"news",frame:e})}async takeMarks(e,t,i){e.rewound||(e.readAcked=Math.max(e.readAcked,t),t>e.read&&
 (e.read=t,e.uncounted=!0,e.overtaken=!0)),await this.stream.raiseFloor(e,i)}ack(e,t){let{user:i}=this.ledger.config,r={"\
 ack stored":this.ledger.reader,"ack read":i,hide:this.ledger.hiddenReader()}[e],n=e==="ack read"&&!!t[0].rewound,o=t.filter(
-c=>e!=="ack read"||!!c.rewound===n).slice(0,cn),a=o.map(c=>({t:c,turn:c.turn,item:this.#n(c,e),rewind:n}));for(let c of n?
+c=>e!=="ack read"||!!c.rewound===n).slice(0,un),a=o.map(c=>({t:c,turn:c.turn,item:this.#n(c,e),rewind:n}));for(let c of n?
 o:[])this.link.attempt(c,{unreadFrom:c.read+1});let d=a.map(({item:c})=>c),l={reader:r,partial_success:!0,items:d,...n&&
 {rewind:n}};this.link.ask(e==="hide"?"ack read":e,{ack:l},c=>{if(!c.ack&&(e!=="hide"||I(c.problem)))return this.link.pause(
 c.problem);for(let h of a)this.answered(e,h,c.ack?.failed)})}#n(e,t){return t==="ack stored"?{timeline:e.id,delivered_seq_id:String(
@@ -906,12 +906,12 @@ s.read),s.unsentRead&&=Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,Ri(s,{
 let r=m(t.read_seq_id),n=m(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(m(t.delivered_seq_id),
 s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,m(t.
 main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads=
-{...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var _h=64,ol=32,Mh=1e4,un=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
+{...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var _h=64,ol=32,Mh=1e4,hn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
 0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===T.NoDoubt&&$e(e)&&!e.rewound&&
 !e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.length>0&&(this.#i||
 this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(h=>this.#r(h)??[]),n=t>=(this.#t[0]?.
 askAt??1/0),o=this.#i||n||e.some(h=>this.#n(h));this.link.reportAround(it.idle);let a=r.length>0&&this.#s(o||i.length>0),
-d=a?this.#o(r.slice(0,cn)):{};(a||r.length===0)&&(this.link.progress=new Wi);let l=a&&r.length>cn;l&&this.link.reportWithin(
+d=a?this.#o(r.slice(0,un)):{};(a||r.length===0)&&(this.link.progress=new Wi);let l=a&&r.length>un;l&&this.link.reportWithin(
 0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){let{unreported:t,reportAt:i}=this.
 link.progress;return this.#t.length>=ol?!1:e||t>=_h||this.ledger.isDue(i)}#n(e){let t=this.ledger.mayHaveDialog(e.id)&&(!e.
 dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&(e.stale||!!e.unsent||t||!!(e.unsentRead&&e.threads?.
@@ -925,12 +925,12 @@ return{report:{number:String(t),marks:r}}}#a(e){if(this.link.busy.has("confirm")
 let t=this.#t.find(i=>i.number===m(e.number));t&&(t.failed=e,e.problem&&(this.#t=this.#t.filter(i=>i!==t),this.link.reportWithin(
 0),this.link.doubtOutcome(e.problem),this.link.recover(e.problem)))}takeConfirmation(e){for(;this.#t[0]&&this.#t[0].number<=
 e;){let{marks:t,failed:i}=this.#t.shift();for(let r of t.values())r.item.delivered_seq_id&&this.marks.answered("ack stor\
-ed",r,i?.stored),(r.item.read_seq_id??r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var hn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}markTagRead(e,t,i){let r=this.ledger.timelines.get(
+ed",r,i?.stored),(r.item.read_seq_id??r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var mn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}markTagRead(e,t,i){let r=this.ledger.timelines.get(
 e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=Te(t)?0:ie(r,{tag:t}).count?.read??
 0;n<=Math.max(Si(r,t),r.views.sentMarks.get(t)??0,o)||(ys(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.unsentTags??
 [],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,es),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
-!0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Fr(e,Te(r),n),await this.index.changeSummary(e,Te(r),
+!0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Ur(e,Te(r),n),await this.index.changeSummary(e,Te(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ie(e,{tag:r});o.count?.count&&this.index.storeSelection(
 e,{...o,count:await this.index.shownCount(e,r,o.count)})}ys(e,r=>!t.includes(r)),Dt(e)}};var Os=s=>s.target||dt(s);async function Ss(s,e,t){if(!Os(t)||t.targetId||t.reason===V)return;let i=await s.shown(e,Os(t));
 i&&(t.targetId=i.message_id)}function al(s,e){if(s.target===0){s.attributes=di(s.attributes,u(e));return}s.target=u(e),s.
@@ -938,7 +938,7 @@ expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=di(s.attributes,L(e)))
 expiresAt}:{timer_seconds:s.timerSeconds}}function Gi(s,e){e&&(s.expiresAt=e,s.expiresMillis=Li(s.expiresMillis,D(e)))}function cl({
 append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||!t.timerSeconds?e?.expires_at:new Date(D(i)+1e3*t.timerSeconds).
 toISOString().slice(0,19)+i.slice(19)}function ul(s,e,t){!Ye(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?
-e.timerSeconds=0:e.timerSeconds=ci(s)||void 0)}var Oh=63,hl=s=>s?at(s):void 0,ml=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,mn=class{constructor(e){
+e.timerSeconds=0:e.timerSeconds=ci(s)||void 0)}var Oh=63,hl=s=>s?at(s):void 0,ml=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,fn=class{constructor(e){
 this.ledger=e;this.operations=[];this.found=new Set;this.#e=!1}#e;async load(){this.operations=await ne(this.ledger.store,
 "o","p");for(let e of this.operations){if(!this.ledger.timelines.has(e.timeline))throw St("an operation lacks its timeli\
 ne");this.found.add(e),e.state==="sending"&&Object.assign(e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;
@@ -949,13 +949,13 @@ target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevis
 targetId:x}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,order:this.nextOrder(),
 state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...B({expectedRevision:c,timerSeconds:h,
 expiresAt:p,expiresMillis:y,targetId:x})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).dialog?.joinedMillis??
-0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(Bo(e.order),JSON.stringify(
+0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(Wo(e.order),JSON.stringify(
 e))}setState(e,t){if(e.state=t,t==="sent"&&this.#a(e),t==="sent"&&Qe(e)){let i=ft(this.ledger.timelines.get(e.timeline),
 this.ledger.clusterMillis());e.expiresMillis=Li(i,D(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}this.announce(
 e)}announce(e){this.#d(e),this.storeOperation(e),this.ledger.emit({kind:"outbox",timeline:e.timeline,operation:{...e}})}requeue(e){
 return this.setState(e,e.maybe?"unknown":"queued")}end(e,t){e.reason=t,this.setState(e,e.maybe?"unknown":"rejected")}remove(e){
 this.operations=this.operations.filter(t=>t!==e),this.found.delete(e),e.state!=="sent"&&this.#d(e),this.ledger.deleteKey(
-Bo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){e.state==="sending"&&(e.
+Wo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...e}})}discard(e){e.state==="sending"&&(e.
 state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!=="sent"&&ss(i)&&i.target===
 u(t.revises)&&t.sender===(i.sender??this.ledger.reader)&&await this.#t(e,i,t),t.sender===this.ledger.reader&&!t.source&&
 this.recallWithdrawn(e,t.message_id,u(t)),this.forgetSent(e),i?.seqId===u(t)&&this.operations.includes(i)&&this.remove(i),
@@ -992,16 +992,16 @@ L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=di(e.attributes,r)),Gi(e,t
 target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&ml(r,t));
 return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)!ml(e,t)||t.order<=e.order||t.state!==
 "queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.
-reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(Qo).at(-1)}#d(e){let t=this.ledger.
+reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(Yo).at(-1)}#d(e){let t=this.ledger.
 mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.maybe:!this.ledger.account.token)&&
-(this.ledger.change(t.id).dialog=Pe(t.dialog,Qo(e))))}};async function la(s,e){let t=Z({sender:e.sender,client_time:s.clientTime},
+(this.ledger.change(t.id).dialog=Pe(t.dialog,Yo(e))))}};async function la(s,e){let t=Z({sender:e.sender,client_time:s.clientTime},
 s),i=s.attributes?.[$t]===void 0?J(e):e;return await ht(i)===await ht(t)}function ca(s){s.audience?.outdated||(s.audience=
-{...s.audience,outdated:!0})}var Sh=400,fn=s=>!!(s.role||s.left||s.audience?.exists),pn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
+{...s.audience,outdated:!0})}var Sh=400,pn=s=>!!(s.role||s.left||s.audience?.exists),gn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){this.#e.
 clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=m((t??i)?.participants_version),
 o=n?"participants":"version",a=n||(t?.inboxes?m(t.recipients_version):0);if(n&&(this.link.hashes=!0),a>0&&a!==r[o]){this.
 ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!r.hash;d!==!!r.outdated&&(this.ledger.change(
-e.id).audience={...r,outdated:d})}needsAudience(e){return fn(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
+e.id).audience={...r,outdated:d})}needsAudience(e){return pn(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
 e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&hi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
 timeline:e.id,page_size:Sh}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("audience",i,async({list_participants:r,
 participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==T.Restored&&this.#i(
@@ -1010,19 +1010,19 @@ n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete
 o):this.outbox.end(o,Je);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||this.#t!==e},i&&(e.audience.
 participants=m(i.conversation?.version)),m(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){
 for(let e of this.outbox.operations){let t=this.ledger.timelines.get(e.timeline);if(e.adrift&&e.reason===V&&this.outbox.
-revive(e),!Qe(e)||e.reason||!fn(t))continue;let i=this.link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&ca(
+revive(e),!Qe(e)||e.reason||!pn(t))continue;let i=this.link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&ca(
 t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.ledger.timelines.values())e.audience&&={exists:!!e.audience.
 exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function Ph(s){if(!s||s.next_page_token)return"";let e=(s.
 participants??[]).map(t=>`${t.user} ${m(t.first_seq_id)} ${D(t.joined_at)}
-`);return Ei(e.join("")||String(m(s.recipients_version)))}var gn=(s,e)=>C(e?.sender)===s.config.user,bn=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+`);return Ei(e.join("")||String(m(s.recipients_version)))}var bn=(s,e)=>C(e?.sender)===s.config.user,yn=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n;this.recalls=[];this.writes=[];this.#e=new Map;this.#t=new Map}#e;#t;async takeEntry(e){let{t}=this,i=u(e.
-revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,m(e.revises.revision)-1),!(!e.revises.redacted||!gn(this.ledger,
-e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await yn(this.ledger,t,i),reason:i>this.equal?V:""})}async takeMessage(e){
-let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=gn(this.ledger,e)&&H(e);if(o&&(this.writes=this.writes.filter(
-x=>dt(x)!==o.target||H(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!gn(
-this.ledger,e)&&!gn(this.ledger,n))return;r<=i?this.recalls.push(await yn(this.ledger,t,r)):this.#i(e);return}let{type:a,
+revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,m(e.revises.revision)-1),!(!e.revises.redacted||!bn(this.ledger,
+e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await vn(this.ledger,t,i),reason:i>this.equal?V:""})}async takeMessage(e){
+let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=bn(this.ledger,e)&&H(e);if(o&&(this.writes=this.writes.filter(
+x=>dt(x)!==o.target||H(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!bn(
+this.ledger,e)&&!bn(this.ledger,n))return;r<=i?this.recalls.push(await vn(this.ledger,t,r)):this.#i(e);return}let{type:a,
 payload:d,attributes:l}=e,c=ft(t,D(e.server_time)),h={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
-maybe:!0,restored:fn(t),expiresMillis:c};Gi(h,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
+maybe:!0,restored:pn(t),expiresMillis:c};Gi(h,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
 reader){if(!this.ledger.account.former?.includes(p))return;h.sender=p,h.reason=me}if(r>i)ul(t,h,e),this.writes.push({...h,
 clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...h,
 kind:"edit",id:y,target:r,expectedRevision:x})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
@@ -1031,9 +1031,9 @@ get(this.t,e.target);if(!i||e.reason===V||e.reason===me)return;if(e.target>t&&e.
 remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.kind==="append"&&o.id===i.message_id),n=this.#t.
 get(e.target);if(e.target>t&&r&&r.reason!==me)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
 outbox.remove(e);else if(e.target<=t&&n!==void 0){if(this.writes=this.writes.filter(o=>o!==r),e.expectedRevision===void 0)
-return;e.expectedRevision=n+Math.max(0,e.expectedRevision-m(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function yn(s,e,t){
+return;e.expectedRevision=n+Math.max(0,e.expectedRevision-m(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function vn(s,e,t){
 return{kind:"recall",id:await Ei(`${s.reader} ${s.account.history} ${t}
-`),timeline:e.id,target:t,restored:!0}}var vn=class{constructor(e,t){this.ledger=e;this.outbox=t}async lostOperations(e,t,i){let r=new bn(this.ledger,this.outbox,
+`),timeline:e.id,target:t,restored:!0}}var wn=class{constructor(e,t){this.ledger=e;this.outbox=t}async lostOperations(e,t,i){let r=new yn(this.ledger,this.outbox,
 e,t,i),n=(await this.ledger.read(e,f(Math.max(1,i)))).filter(o=>!o.source);for(let o of n)u(o)>t&&u(o.revises)>0&&await r.
 takeEntry(o);for(let o of n)o.revises||await r.takeMessage(o);for(let o of this.outbox.operations)o.timeline!==e.id||o.adrift||
 (await Ss(this.ledger,e,o),o.target>0&&o.state!=="sending"&&o.state!=="sent"&&await r.adapt(o));for(let o of r.writes)await Ss(
@@ -1048,14 +1048,14 @@ e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.fil
 (o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(o,n.reason||i):this.
 outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remove(n),n.order=o,this.outbox.operations.push(
 n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=Xt(e.recalled,t.message_id),
-t.revision?.redacted||this.repeat(e,[await yn(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.ledger.account.
+t.revision?.redacted||this.repeat(e,[await vn(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.ledger.account.
 quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.account.missed)this.ledger.setQuit(e,!1);else if(this.ledger.
 account.restored){let t=await Ei(`${this.ledger.reader} ${this.ledger.account.history}
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,f(1,t-1))).find(n=>D(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
-lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Je)}};var Rh=256;async function wn(s,e,t){let i=s.timelines.get(e);return(i?await s.read(i,f(Math.max(0,Re(i)-Rh)+1,Re(i))):[]).
-find(n=>n.message_id===t)}function kn(s,e){let t=e.kind==="edit"&&!e.target?s.operation(e.timeline,e.targetId):void 0;return t&&
+lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Je)}};var Rh=256;async function kn(s,e,t){let i=s.timelines.get(e);return(i?await s.read(i,f(Math.max(0,Re(i)-Rh)+1,Re(i))):[]).
+find(n=>n.message_id===t)}function xn(s,e){let t=e.kind==="edit"&&!e.target?s.operation(e.timeline,e.targetId):void 0;return t&&
 Ye(t)?t:void 0}function fl(s,e){return v(!!e,"targetId","must be the id of a message in the outbox, or among the newest \
 stored ones"),{...s,target:u(e)}}var pl=s=>Z({silent:he in s.attributes},s);async function gl(s,e,t){Object.assign(e,Z({},
 t)),ss(e)&&(e.editId=t.id),["",Je,me,V].includes(e.reason)?s.announce(e):await s.retry(e.timeline,e.id),e.state==="sent"&&
@@ -1065,13 +1065,13 @@ timeline!==s.settings;if(e.discard(t),!i)return;let r=e.operation(t.timeline,t.e
 timeline);n.withdrawn=Zt(n.withdrawn,t.id),t.state==="sent"&&e.recallWithdrawn(n,t.id,t.seqId)}var Dh=100;function wl(s,e){let{attributes:t}=J(s);return(s.type??"")===(e.type??"")&&(s.payload??"")===(e.payload??"")&&
 Object.entries(J(e).attributes??{}).every(([i,r])=>(t?.[i]??"")===r)}var vl=s=>Object.keys(J(s).attributes??{}).length,kl=(s,e)=>wl(
 s,e)&&vl(s)===vl(e);async function xl(s,e,t,i){let r=e.operation(i.timeline,i.id);if(r)return Ch(i,r);let{kind:n,clientTime:o}=i;
-if(n!=="append"||!o||s.clusterMillis(t)-D(o)<=Dh)return!1;let a=await wn(s,i.timeline,i.id);return a?.sender===s.reader&&
+if(n!=="append"||!o||s.clusterMillis(t)-D(o)<=Dh)return!1;let a=await kn(s,i.timeline,i.id);return a?.sender===s.reader&&
 la(i,a)}function Ch(s,e){return(e.target===(s.target??0)||ui(s)&&e.targetId===s.targetId)&&e.kind===s.kind&&e.clientTime===
 (s.clientTime??"")&&(s.kind==="edit"?wl:kl)(e,s)}function Tl(s,e,t){if(e.kind==="recall")return t==="REDACTED"||!!e.restored&&
 t==="MESSAGE_NOT_FOUND";if(e.kind!=="leave")return t==="REDACTED"&&!!H(e);let i=s.timelines.get(e.timeline);return(!!s.account.
 quit?.includes(i.id)||!!i.left&&!!i.leftAt)&&(t==="PERMISSION_DENIED"||t==="TIMELINE_NOT_FOUND")}async function _l(s,e,t){
 for(let i of e.operations){if(i.timeline!==t.id||i.kind!=="edit"||i.reason!==lt||i.adrift)continue;let r=await s.shown(t,
-i.target);r&&kl(r,i)&&e.finish(i)}}var Ah=8,Eh=16,Lh=131072,Ih=8192,xn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}#e=new WeakMap;#t;sendOutbox(){
+i.target);r&&kl(r,i)&&e.finish(i)}}var Ah=8,Eh=16,Lh=131072,Ih=8192,Tn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}#e=new WeakMap;#t;sendOutbox(){
 this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===T.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!dr(
 this.ledger.account))return;let e=Ih;this.#i((t,i)=>{let r=Bt(i.payload)+te(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
@@ -1101,7 +1101,7 @@ e):(a?.title===lt&&this.ledger.change(e.timeline),e.maybe&&=a?.title!=="MESSAGE_
 detail=a.detail),this.outbox.end(e,a?.title??""))}};function qh(s,e,{append:t,echo:i={}}){let{fan_out:r,timer_seconds:n,
 expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},h=vs({...a,seq_id:d,server_time:l,digest:c,silent:!!i.silent},
 i);return m(i.inbox_seq_id)===0?h:{...h,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,server_time:i.inbox_server_time??
-l,source:{timeline:h.timeline,seq_id:d,digest:c,gone:!1}}}var jh=900,Tn=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
+l,source:{timeline:h.timeline,seq_id:d,digest:c,gone:!1}}}var jh=900,_n=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
 o}#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await Ai(e.id)]]);e.complete>0&&e.digest&&t.set(e.complete,e.digest);
 let i=e.intervals.at(-1)?.last;i&&t.set(i,(await this.ledger.get(e,i)).digest);let r=e.intervals[0]?.first??1/0;for(let d=0,
 l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await this.ledger.get(e,l);c&&t.set(l,c.digest)}let n=this.#e.
@@ -1132,7 +1132,7 @@ this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(o.id).leftAt=void 0,n&&a>i&&
 n)))}this.link.relist()}};function ua(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<
 s.complete}function Fh(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,
 s.floor=Math.max(s.floor,s.clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiding||(s.hiddenAt=
-void 0)}var Uh=9223372036854,Nh=1024,Bh=100,_n=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
+void 0)}var Uh=9223372036854,Nh=1024,Bh=100,Mn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
 this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.now))}unsentAfter(e,t){let i=this.ledger.timelines.
 get(e),r=t.mutedUntilMillis??0;v(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"timeline","must be a conversation that the \
 user has"),v(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
@@ -1144,7 +1144,7 @@ join("")])Ne("attributes",c,Nh);return a}replaceMute(e){let t=this.ledger.mutedB
 B({...t.unsent,...Ti}))}#i(e){if(e.left)return{};let t=B(Pe(Pe(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
 now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,Ti)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
-if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of this.ledger.timelines.values())Jo(this.#i(
+if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of this.ledger.timelines.values())Qo(this.#i(
 t),t)||this.ledger.change(t.id)}}settleDialog(e){let{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,markedUnread:o,
 attributes:a,direct:d,hiddenBefore:l=0}=this.#i(e);Object.assign(e,{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,
 markedUnread:o,direct:d});let c=B(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
@@ -1162,23 +1162,23 @@ dialog=Pe(e.dialog,{muted:!1}))),i==="PERMISSION_DENIED"){e.unsettable=!0;return
 attributes}:t)}};function Ml(s,e){let t=e.notificationLevel&&fs[e.notificationLevel];return{...t?{notification_level:t}:
 {muted:e.muted},timeline:s,pinned:e.pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).
 toISOString():void 0,set_attributes:Pe({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(i=>!e.attributes[i]).
-sort(W)}}var Ol=1024,Mn=s=>!!s.bytes||s.intervals.length===0,On=s=>s.reduce((e,t)=>e+Ze(t.timeline??"",0).length+JSON.stringify(t).
-length,0);async function Sn(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Ol){let o=await s.scan(Ze(e,n),
+sort(W)}}var Ol=1024,On=s=>!!s.bytes||s.intervals.length===0,Sn=s=>s.reduce((e,t)=>e+Ze(t.timeline??"",0).length+JSON.stringify(t).
+length,0);async function Pn(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Ol){let o=await s.scan(Ze(e,n),
 Ze(e,Math.min(r.last,n+Ol-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Sl(s,e,t){let i=e.saved?.intervals??
 [];if(e.intervals.length===0)e.bytes=void 0;else if(e.bytes||i.length===0){let n=t.map(u).filter(o=>w(i,o)).map(R).reduce(
-O,gr(i,e.intervals));e.bytes=(e.bytes??0)+On(t)-await Sn(s,e.id,n)}}var Rl=1024,Wh=4096,Hh=256,Dl=16,Pl=128;function Ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=_(e.wanted,t),e.quietReactions&&
+O,gr(i,e.intervals));e.bytes=(e.bytes??0)+Sn(t)-await Pn(s,e.id,n)}}var Rl=1024,Wh=4096,Hh=256,Dl=16,Pl=128;function Ps(s,e,t){s.drop(s.change(e.id),t),e.wanted=_(e.wanted,t),e.quietReactions&&
 (e.intervals[0]?.first??1/0)>t.last&&He(e,i=>_(i.gaps,f(1,t.last)))}async function Cl(s,e,t,i){let r=Math.max(e.pruned??
 0,e.intervals[0]?.first??1/0)+1,n=r+Hh-1;if(n>t)return;let o=[];for(let a of await s.read(e,f(r,n))){let d=u(a);s.refersToConversation(
 a)&&d%Wh>0&&w(i,d)&&(o=O(o,R(d)))}for(let a of o){let d=a.last-a.first+1>=Dl;(!w(e.intervals,a.first-1)||d&&await Gh(s,e))&&
 Ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Gh(s,e){if(e.intervals.length<=Pl)return!0;for(let t of e.
 intervals.slice(1,Pl/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Dl)&&(await s.read(e,t)).every(i=>s.refersToConversation(
-i)||s.isParticipation(i)))return Ps(s,e,t),!0;return!1}var $h=1024,Vh=64,Al=1e4,Pn=class{constructor(e,t){this.ledger=e;this.link=t;this.consumed=new Set;this.#e=[];this.#t=!1}#e;#t;keepWindow(e,{
+i)||s.isParticipation(i)))return Ps(s,e,t),!0;return!1}var $h=1024,Vh=64,Al=1e4,Rn=class{constructor(e,t){this.ledger=e;this.link=t;this.consumed=new Set;this.#e=[];this.#t=!1}#e;#t;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete,l=Math.min(e.around||e.last||d,d),c=n?Math.
 min(l,a[0]??l):1,h=(!e.last||e.last>d)&&!o,p=h?d:Math.max(l,...a.slice(-1)),y=f(c,p),x=e.tag?a.map(R):void 0;this.#i({timeline:t.
 id,view:JSON.stringify(e),read:y,tagged:x,loading:r,grows:h})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
 read:f(t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,
 e].slice(-Vh)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??
-await Sn(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
+await Pn(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
 return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==T.NoDoubt||e.lostAfterMillis?"has yet to\
  be compared with the cluster's":e.id===this.ledger.settings?"must not be that of the settings":""}#s(e){let t=e.id===this.
 ledger.inbox?e.complete-Rl:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#n(e){
@@ -1190,19 +1190,19 @@ f(1,Math.min(this.#s(e),this.#n(e)))))}#o(e){let t=this.#e.filter(r=>r.timeline=
 some(r=>r.loading)}evict(e){Ps(this.ledger,e,f(1,this.#s(e)))}async review(){if(!this.link.up||!this.link.greeted)return;
 let e=this.ledger.timelines.get(this.ledger.inbox);this.objection(e)||await Cl(this.ledger,e,this.#s(e),this.#r(e)),this.
 ledger.config.maxStoreBytes&&await this.#a(this.ledger.config.maxStoreBytes)}async#a(e){let t=0;for(let n of this.ledger.
-timelines.values()){if(!Mn(n)&&!this.ledger.touched.has(n))return this.ledger.change(n.id).bytes=await Sn(this.ledger.store,
-n.id,n.intervals),this.ledger.wakeAt(this.ledger.now);n.saved&&!Mn(n.saved)&&!Mn(n)&&this.ledger.wakeAt(this.ledger.now),
-t+=n.bytes??0}let i=t-.9*e;this.#t=(t>e||this.#t&&i>0)&&await this.#d(i);let r=On([...this.ledger.touched].flatMap(n=>this.
+timelines.values()){if(!On(n)&&!this.ledger.touched.has(n))return this.ledger.change(n.id).bytes=await Pn(this.ledger.store,
+n.id,n.intervals),this.ledger.wakeAt(this.ledger.now);n.saved&&!On(n.saved)&&!On(n)&&this.ledger.wakeAt(this.ledger.now),
+t+=n.bytes??0}let i=t-.9*e;this.#t=(t>e||this.#t&&i>0)&&await this.#d(i);let r=Sn([...this.ledger.touched].flatMap(n=>this.
 ledger.writtenIn(n)));(this.#t||r>0&&t+r>e)&&this.ledger.wakeAt(this.ledger.now)}async#d(e){let t=[...this.ledger.timelines.
 values()].filter(i=>i.bytes);for(let i of t.sort((r,n)=>n.bytes-r.bytes||W(r.id,n.id))){let r=this.#r(i),[n]=r;if(!n&&this.#n(
 i)<i.complete)return!1;if(!n)continue;if(this.#o(i)){if(e<=this.ledger.config.maxStoreBytes/5)return!1;continue}let o=n.
 first;e=Math.min(e,i.bytes/2);let a=gr(i.intervals,r).find(d=>d.first>n.first)?.first??1/0;for(let d of await this.ledger.
-read(i,f(n.first,Math.min(a,n.first+$h)-1)))if(o=u(d),e-=On([d]),e<=0)break;return Ps(this.ledger,i,f(n.first,o)),!0}return!1}};var zh="push";function Rn(s,e,t){s.unknownSources.delete(e),s.hasDialog.set(e,t||!!s.hasDialog.get(e))}function Rs(s,e){
-let t=e.attributes?.timeline;t&&s.isParticipation(e)&&s.mayHaveDialog(t)&&Rn(s,t,!0);let i=e.source?.timeline;return!i||
+read(i,f(n.first,Math.min(a,n.first+$h)-1)))if(o=u(d),e-=Sn([d]),e<=0)break;return Ps(this.ledger,i,f(n.first,o)),!0}return!1}};var zh="push";function Dn(s,e,t){s.unknownSources.delete(e),s.hasDialog.set(e,t||!!s.hasDialog.get(e))}function Rs(s,e){
+let t=e.attributes?.timeline;t&&s.isParticipation(e)&&s.mayHaveDialog(t)&&Dn(s,t,!0);let i=e.source?.timeline;return!i||
 i===zh||s.hasDialog.has(i)||!s.mayHaveDialog(i)||s.isConversation(i)?!1:(s.unknownSources.add(i),!0)}async function El(s){
 let e=new Set;for(let t of[...s.touched,...s.unreviewed.splice(0)])s.timelines.get(t.id)!==t||!s.lacksMark(t)||(s.change(
 t.id).conversation=!0,e.add(t.id));for(let t of e.size>0?[s.inbox,s.deviceInbox]:[]){let i=s.timelines.get(t);if(i)for await(let r of s.
-walk(i,1))e.has(r.source?.timeline)&&await s.put(s.change(t),Z(r,{}))}}var Dn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}async take(e,t,i){
+walk(i,1))e.has(r.source?.timeline)&&await s.put(s.change(t),Z(r,{}))}}var Cn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}async take(e,t,i){
 let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Qt(r[n],o))return this.
 ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let n of t)Rs(this.ledger,
 n);for(let[n,o]of t.entries())if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),q(e)||e.complete<u(
@@ -1215,20 +1215,20 @@ e,e.complete),e.intervals[0]&&(e.unsummed=[f(e.intervals[0].first,Yt(e))]),Ll(e,
 i.digest)}}async skipBlindly(e){e.left||!this.link.up||this.link.catchesUp()||xs(this.ledger,e,e.announced)&&(this.ledger.
 emit({kind:"skipped",timeline:e.id,from:e.complete+1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.
 ledger.drop(e,f(1)),bs(e),Ll(e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};
-function Ll(s,e){s.stale||=s.counted<e,s.previewed<e&&Lt(s)}var Cn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}isNext(e,t){return u(t)<=e.complete+1?u(t)===e.complete+
+function Ll(s,e){s.stale||=s.counted<e,s.previewed<e&&Lt(s)}var An=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}isNext(e,t){return u(t)<=e.complete+1?u(t)===e.complete+
 1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&m(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){t<=e.complete||(this.
 index.noteCrossed(e,f(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===e.complete&&
 (e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=C(t.sender)===this.
 ledger.config.user&&H(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(ut(e,R(i.target)),i.target>e.complete&&(e.untold=
-O(e.untold,R(i.target))),!q(e)&&w(ie(e,{}).gaps,u(t))&&tt(e,R(u(t))))}};var Kh=1024,Jh={quiet:100,age:1e3},Qh={quiet:500,age:5e3},Yh=64,An=class{constructor(e,t){this.ledger=e;this.link=t;this.#e=
+O(e.untold,R(i.target))),!q(e)&&w(ie(e,{}).gaps,u(t))&&tt(e,R(u(t))))}};var Kh=1024,Jh={quiet:100,age:1e3},Qh={quiet:500,age:5e3},Yh=64,En=class{constructor(e,t){this.ledger=e;this.link=t;this.#e=
 new WeakMap;this.#t=0;this.#i=new WeakMap;this.held=[]}#e;#t;#i;#s(e){let t=this.ledger.timelines.get(e);return this.link.
 hasState||!this.ledger.mayHaveDialog(e)?!1:!t||!!t.left||t.refused||!!t.joinedMillis||!t.probed}hold(e,t){let i=e.id;return this.
 ledger.refersToConversation(t)?i=t.source.timeline:this.ledger.isParticipation(t)&&(i=t.attributes?.timeline),!Rs(this.ledger,
 t)&&(!i||!this.#s(i))?!1:(this.held.includes(e)||this.held.push(e),!0)}holds(e){return this.held.includes(e)||this.#s(e.
 id)||e.id===this.ledger.inbox&&!this.link.hasState}askSources(){let{unknownSources:e,config:t}=this.ledger;if(e.size===0||
-this.link.busy.has("classify"))return;let i=[...e].sort(W).slice(0,Vr);this.link.ask("classify",{list_cursors:{reader:t.
-user,timelines:i}},({list_cursors:r,problem:n})=>{if(!r&&I(n))return this.link.pause(n);for(let o of i)Rn(this.ledger,o,
-!1);for(let o of r?.cursors??[])Rn(this.ledger,o.timeline,!!o.updated_at)})}#n(e){return this.#e.has(e)||this.#e.set(e,{
+this.link.busy.has("classify"))return;let i=[...e].sort(W).slice(0,zr);this.link.ask("classify",{list_cursors:{reader:t.
+user,timelines:i}},({list_cursors:r,problem:n})=>{if(!r&&I(n))return this.link.pause(n);for(let o of i)Dn(this.ledger,o,
+!1);for(let o of r?.cursors??[])Dn(this.ledger,o.timeline,!!o.updated_at)})}#n(e){return this.#e.has(e)||this.#e.set(e,{
 parked:new Map,since:mt,lastPush:mt}),this.#e.get(e)}park(e,t){let i=this.#n(e),r=i.parked.get(u(t.message));i.lastPush=
 this.ledger.now,Rs(this.ledger,t.message),!(r?!r.derived:this.#t>=Kh)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
 let i=this.#e.get(e)?.parked;if(!i)return;let r=e.complete+1;i.has(r)||(r=Math.min(...[...i.keys()].filter(o=>t(i.get(o).
@@ -1238,7 +1238,7 @@ mt&&(t.since=t.lastPush=this.ledger.now)}noteRevised(e,t){this.#i.get(e)?.add(t)
 has(t)}beginPull(e){this.#i.set(e,new Set)}endPull(e){this.#i.delete(e)}unpark(e,t=1/0){let i=this.#e.get(e)?.parked;for(let r of i?.
 keys()??[])r<=t&&i.delete(r)&&this.#t--}missing(e){let t=Et(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#n(e).parked].
 sort(([o],[a])=>o-a))n||(t=O(t,f(i,r-1)),i=r+1);return O(t,f(i,e.announced)).slice(0,Yh)}pullAt(e){let{quiet:t,age:i}=e.
-priority===k.OnScreen?Jh:Qh,{lastPush:r,since:n}=this.#n(e);return e.wanted.length>0||e.allowance?mt:Math.min(r+t,n+i)}};var En=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
+priority===k.OnScreen?Jh:Qh,{lastPush:r,since:n}=this.#n(e);return e.wanted.length>0||e.allowance?mt:Math.min(r+t,n+i)}};var Ln=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,ws),e.overtaken=!0}readmit(e){this.beginTurn(e),e.left&&e.
 doubt===T.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
 void 0,e.views=gs(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.
@@ -1262,7 +1262,7 @@ drop(e,r),e.wanted=O(e.wanted,r)}}async rewind(e,t,i){this.ledger.drop(e,f(t+1))
 cleared??0)>i+1&&(e.cleared=void 0),(e.hiddenAt??0)>i+1&&(e.hiddenAt=void 0,e.hiding=void 0),this.holes.unpark(e),e.complete=
 e.announced=i,e.digest=i===0?await Ai(e.id):(await this.ledger.get(e,i))?.digest??"";for(let r of["read","readAcked","de\
 livered","consumed"])e[r]=Math.min(e[r],i);e.pruned&&=Math.min(e.pruned,i),e.unsentRead&&=Math.min(e.unsentRead,i)||void 0,
-e.floor=Math.min(e.floor,i+1),e.wanted=_(e.wanted,f(i+1)),this.beginAnew(e)}};var Xh=(s,e)=>s&&e?at(s)===at(e):!s&&!e,Ln=class{constructor(e,t,i){this.ledger=e;this.timers=t;this.holes=i}async revise(e,t){
+e.floor=Math.min(e.floor,i+1),e.wanted=_(e.wanted,f(i+1)),this.beginAnew(e)}};var Xh=(s,e)=>s&&e?at(s)===at(e):!s&&!e,In=class{constructor(e,t,i){this.ledger=e;this.timers=t;this.holes=i}async revise(e,t){
 let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(n||this.holes.noteRevised(e,u(i)),i.expired&&
 u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),!i.redacted&&(Ii(r)||t.withheld||this.ledger.hasRunOut(r))){
 r&&!r.revision?.redacted&&await this.timers.blank(e,vs(r,t));return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);
@@ -1270,11 +1270,11 @@ if(!r||!o||m(r.revision?.revision)>m(i.revision))return;let a=m(r.revision?.revi
 time,t.server_time))return;let d=vs(Z(r,t),t);if(d.revision={revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.
 redacted,original_content_hash:await ht(r),...i.expired&&{expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(
 d),await this.ledger.put(e,d),!(a||ve(r)&&ve(d))&&this.ledger.emit({kind:"revised",timeline:e.id,old:r,new:d})}async redactCopies(e,t){
-let{source:i,revises:r}=t,n=!1;for(let o=u(t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Nr)for(let a of await this.ledger.
-read(e,f(Math.max(1,o-Nr+1),o)))if(a.source?.timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.
+let{source:i,revises:r}=t,n=!1;for(let o=u(t)-1;!n&&o>=(e.intervals[0]?.first??1/0);o-=Br)for(let a of await this.ledger.
+read(e,f(Math.max(1,o-Br+1),o)))if(a.source?.timeline===i?.timeline){if(n||=u(a.source)<=u(r),u(a.revises)===u(r))await this.
 ledger.put(e,Z(a,{}));else if(u(a.source)===u(r)&&!a.revision?.redacted){let d=Z(a,{});d.revision={revision:r?.revision,
 time:t.server_time,seq_id:i?.seq_id,redacted:!0,original_content_hash:await ht(a),...r?.expired&&{expired:!0}},await this.
-ledger.put(e,d),this.ledger.emit({kind:"revised",timeline:e.id,old:a,new:d})}}}};function Il({source:s={},...e}){return{message:{...e,timeline:s.timeline,seq_id:s.seq_id,digest:s.digest},derived:!0}}var In=class{constructor(e,t,i,r,n,o,a,d,l){
+ledger.put(e,d),this.ledger.emit({kind:"revised",timeline:e.id,old:a,new:d})}}}};function Il({source:s={},...e}){return{message:{...e,timeline:s.timeline,seq_id:s.seq_id,digest:s.digest},derived:!0}}var qn=class{constructor(e,t,i,r,n,o,a,d,l){
 this.ledger=e;this.index=t;this.link=i;this.outbox=r;this.restore=n;this.holes=o;this.gaps=a;this.revisions=d;this.resets=
 l}#e=!1;head(e,t){e.heard=!0,e.announced=Math.max(e.announced,t)}async caughtUp(e,t){if(e.resubscribed=!1,e.heard=!0,e.fromNow){
 if(e.id===this.ledger.inbox&&t>(e.beforeContent??0))for(let i of this.ledger.withContent())Ge(this.ledger.change(i.id),i.
@@ -1324,15 +1324,15 @@ a,i.joinedMillis=D(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i
 role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.jump(
 e,t))}async depart(e,t=!1){t||Lr(this.ledger,e,Ar(e)??{},Me),e.doubt===T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,
 await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,(!t||!e.dialog?.exists)&&
-(e.threads&&={...e.threads,...Wr}),e.audience=void 0,(this.ledger.account.missed||e.doubt===T.Restored)&&Ge(e,e.complete+
-1)}async takeRole(e,t){let i=zr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.
+(e.threads&&={...e.threads,...Hr}),e.audience=void 0,(this.ledger.account.missed||e.doubt===T.Restored)&&Ge(e,e.complete+
+1)}async takeRole(e,t){let i=Kr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.
 assign(e,At);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,
 timeline:e.id,role:i,to:m(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.
 emit({kind:"left",timeline:e.id});let{cleared:t,hiding:i}=e;return await this.depart(e,!0),Object.assign(e,{cleared:t,hiding:i}),
 !0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=t,e.announced=Math.max(e.announced,t),e.counted=
 Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??
 0)>e.complete;e.left&&t&&Ui(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=
-void 0)}};var Zh=200,ha=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",qn=class{constructor(e,t,i,r,n){this.ledger=
+void 0)}};var Zh=200,ha=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",jn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}pullPages(e){if(this.ledger.isFeed(e.id))for(let t of e.views.pages.
 splice(0))tt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.
 postponed=[]);for(let a of i){if(!t.views.postponed.includes(ps(a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(Mi(n)){
@@ -1360,7 +1360,7 @@ y)):(a.summaries=_(a.summaries,R(y)),await this.index.takeReactions(n,p,o))}}#s(
 this.ledger.now+Zh),e.views.asking=ye(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
 map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??[],m(o.
 last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ie(e,a),count:Ms(a)}),e.views.wished.tags.delete(
-a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var ql=256,im=16,sm=100,rm={messages:[],void:[],reactions:[],pages:[],more:!1},jn=class{constructor(e,t,i,r,n){this.ledger=
+a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var ql=256,im=16,sm=100,rm={messages:[],void:[],reactions:[],pages:[],more:!1},Fn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.blocks=r;this.outbox=n}async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),n=await this.#e(
 e,t,i),o=await this.#a(e,t,i),a=n?ye():o;return r.length===0&&!Mi(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)this.
 ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(O,l.summaries);for(let c of a.tags)l.tags.add(c);
@@ -1383,20 +1383,20 @@ return this.link.up&&!e.left&&!e.refused&&!this.ledger.isFeed(e.id)}#r(e,t){retu
 uncounted:t}){return Math.max(e,t)}async#a(e,{tag:t,last:i},r){if(this.ledger.isFeed(e.id)||e.complete===0)return ye();let{
 fresh:n,wished:o}=e.views,a=await this.#d(e,r,!!t);if(t&&(r.tagged=await this.index.shownCount(e,t,ie(e,{tag:t}).count),
 !i&&!r.loading&&!r.older&&!r.newer&&(r.tagged.count=r.messages.filter(c=>!c.revision?.redacted).length)),e.left)return ye();
-let d=t&&!n.tags.has(t)?[t]:[];return r.counting=a.length+d.length>0,ye(a.filter(l=>!Vo(o.summaries,l)),d.filter(l=>!o.tags.
+let d=t&&!n.tags.has(t)?[t]:[];return r.counting=a.length+d.length>0,ye(a.filter(l=>!zo(o.summaries,l)),d.filter(l=>!o.tags.
 has(l)))}async#d(e,t,i){let r=t.messages.map(u),n=i||r.length===0?r.map(R):[f(r[0],r.at(-1))],o=new Map;for(let l of n)for(let c of await this.
 index.readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.timeline===e.id&&!l.reason&&!l.adrift&&
-H(l);if(!c)continue;let h=o.get(c.target)??dn(c.target);o.set(h.seq,h),(l.state!=="sent"||l.seqId>h.at)&&da(h,c)}let{fresh:a}=e.
-views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:h,reactions:p,following:y}=o.get(u(l))??dn(u(l));w(
+H(l);if(!c)continue;let h=o.get(c.target)??ln(c.target);o.set(h.seq,h),(l.state!=="sent"||l.seqId>h.at)&&da(h,c)}let{fresh:a}=e.
+views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:h,reactions:p,following:y}=o.get(u(l))??ln(u(l));w(
 a.summaries,c)&&(h.count===0&&!e.threads||w(a.replies,c))||(d=O(d,R(c)));let F=l.revision?.redacted?[]:p,U=e.threads&&!e.
 left&&(Kt(e,c)??y);F.length+h.count===0&&!U||(t.summaries[c]={reactions:F,replies:await this.index.shownCount(e,ce(c),h)},
 U&&(t.summaries[c].following=!0))}return d}};function nm(s,e){let t=s.unsummed?.reduce(_,e)??e;return s.views.void=t.reduce(
 O,s.views.void),t.reduce(_,e).at(-1)?.last??0}function om(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
-e.forward;return s.views.pages.some(i=>Vt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&Vo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new an(s),t=new $r(s),i=new Pr(s,t),r=new mn(s),n=new pn(s,t,r),o=new xn(s,t,r,n),a=new vn(s,r),d=new Br(
-s,t,i,r),l=new en(s,e),c=new Zr(s,r,l),h=new An(s,t),p=new Ln(s,l,h),y=new En(s,t,r,n,a,h),x=new Cn(s,e,t),F=new In(s,e,
-t,r,a,h,x,p,y),U=new Dn(s,t,r,x,F),de=new rn(s,t),A=new sn(s,t),ee=new on(s,t,de),le=new nn(s,t,h,y,F,U,A),qe=new Tn(s,t,
-a,h,y,F),je=new ln(s,t,F),Fe=new un(s,t,je),ze=new hn(s,e,t),st=new Jr(s,e,t,r),fe=new Qr(s,t,r,a,y,F,je),Ke=new Xr(s,t,
-i,r,y,fe),ti=new _n(s,t,r,Ke),Q=new qn(s,e,t,r,F),vt=new jn(s,e,t,i,r),ii=new Pn(s,t);return{ledger:s,link:t,outbox:r,audiences:n,
+e.forward;return s.views.pages.some(i=>Vt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&zo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new dn(s),t=new Vr(s),i=new Pr(s,t),r=new fn(s),n=new gn(s,t,r),o=new Tn(s,t,r,n),a=new wn(s,r),d=new Wr(
+s,t,i,r),l=new tn(s,e),c=new en(s,r,l),h=new En(s,t),p=new In(s,l,h),y=new Ln(s,t,r,n,a,h),x=new An(s,e,t),F=new qn(s,e,
+t,r,a,h,x,p,y),U=new Cn(s,t,r,x,F),de=new nn(s,t),A=new rn(s,t),ee=new an(s,t,de),le=new on(s,t,h,y,F,U,A),qe=new _n(s,t,
+a,h,y,F),je=new cn(s,t,F),Fe=new hn(s,t,je),ze=new mn(s,e,t),st=new Qr(s,e,t,r),fe=new Yr(s,t,r,a,y,F,je),Ke=new Zr(s,t,
+i,r,y,fe),ti=new Mn(s,t,r,Ke),Q=new jn(s,e,t,r,F),vt=new Fn(s,e,t,i,r),ii=new Rn(s,t);return{ledger:s,link:t,outbox:r,audiences:n,
 sender:o,expiry:c,holes:h,resets:y,stream:F,subscriptions:ee,pulls:le,repair:qe,marks:je,reports:Fe,tagMarks:ze,cursors:fe,
 dialogs:Ke,settings:ti,pages:Q,views:vt,blocks:i,threads:st,copies:d,space:ii,catchUps:U,channels:de,allowances:A}}async function Fl(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function Ul(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
@@ -1414,12 +1414,12 @@ o)}}var Bl=16,am=4096,Wl=s=>xe(s).replace(/\+/g,"-").replace(/\//g,"_").replace(
 te(`${s.account.saltKey}
 ${e.timeline}
 ${e.id}`)),i={...e.attributes,[$t]:Wl(t.subarray(0,Bl))};return te(Object.entries(i).flat().join("")).length>am?e:{...e,
-attributes:i}}async function Gl(s,e,t,i){let{ledger:r,outbox:n}=s;if(ui(t)&&!kn(n,t)&&(t=fl(t,await i(()=>wn(r,t.timeline,t.targetId)))),
+attributes:i}}async function Gl(s,e,t,i){let{ledger:r,outbox:n}=s;if(ui(t)&&!xn(n,t)&&(t=fl(t,await i(()=>kn(r,t.timeline,t.targetId)))),
 t.kind==="edit"&&!t.replace){let o=await i(()=>Vl(s,t));t=Nl(t,o&&us(o,n.operations))}if(dd(t),!await i(()=>xl(r,n,e,t))){
 if(n.operation(t.timeline,t.id))throw new M("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return t}}
 async function $l(s,e,t,i){s.outbox.keep(e,t.id);let r=await s.outbox.prepare(e,t,await Vl(s,t)),n=i&&t.kind!=="leave"?await Hl(
-s.ledger,r):r,o=kn(s.outbox,t);o?await gl(s.outbox,o,n):s.outbox.enqueue(n)}async function Vl({ledger:s,outbox:e},t){let[
-i,r]=[s.timelines.get(t.timeline),kn(e,t)];return r?pl(r):i&&t.kind==="edit"?s.shown(i,t.target??0):void 0}function zl(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
+s.ledger,r):r,o=xn(s.outbox,t);o?await gl(s.outbox,o,n):s.outbox.enqueue(n)}async function Vl({ledger:s,outbox:e},t){let[
+i,r]=[s.timelines.get(t.timeline),xn(e,t)];return r?pl(r):i&&t.kind==="edit"?s.shown(i,t.target??0):void 0}function zl(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
 n.state!=="sent"&&!n.adrift),i=n=>!n.refused&&!n.unackable&&!!n.left&&s.marks.clearsByUpdate(n),r=[...s.ledger.timelines.
 values()].some(i);return{listLoaded:!!(s.ledger.account.listed||s.ledger.account.token),caughtUp:s.link.up&&s.link.hasWholeInbox()&&
 s.dialogs.isCurrent()&&!e.some(dm),sent:!t&&!r&&!s.blocks.hasUnsent()&&!e.some(lm)}}function dm(s){return s.priority>k.Background&&
@@ -1451,15 +1451,15 @@ live&&!s.link.busy.has("count")&&s.dialogs.mayList()&&s.dialogs.list(),t("count"
 hreads"),s.link.v2&&s.reports.report(e.get("report"))}function Ql(s){if(s.copies.ask(),s.dialogs.greet(),s.copies.unsure||
 !s.ledger.out.frames[0].sync_dialogs&&s.ledger.account.history)return;let e=Kl(s),t=e.get("subscribe")?.filter(i=>i.fromNow||
 !Ce(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,cm)),s.subscriptions.open(e.get("open")),s.pages.askViews(
-e.get("select")??[])}var ma=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,Fn=s=>typeof s=="string",Bn=s=>typeof s=="function",Ae=[
-"a string",Fn],Ee=["true or false",s=>typeof s=="boolean"],oe=["a number, and not negative",s=>typeof s=="number"&&s>=0],
-Un=["a function",Bn],Nn={type:Ae,payload:["a string or a Uint8Array",s=>Fn(s)||ma("Uint8Array",s)],attributes:["a plain \
-object of strings",s=>ma("Object",s)&&Object.values(s).every(Fn)],silent:Ee,merge:Ee,replace:Ee,timerSeconds:oe,tags:["a\
-n array of strings",s=>Array.isArray(s)&&s.every(Fn)]},Yl={...Nn,kind:Ae,timeline:Ae,id:Ae,target:oe,clientTime:Ae,expectedRevision:oe,
-targetId:Ae},um={muted:Ee,mutedUntilMillis:oe,pinned:Ee,markedUnread:Ee,attributes:Nn.attributes,notificationLevel:[li.join(
+e.get("select")??[])}var ma=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,Un=s=>typeof s=="string",Wn=s=>typeof s=="function",Ae=[
+"a string",Un],Ee=["true or false",s=>typeof s=="boolean"],oe=["a number, and not negative",s=>typeof s=="number"&&s>=0],
+Nn=["a function",Wn],Bn={type:Ae,payload:["a string or a Uint8Array",s=>Un(s)||ma("Uint8Array",s)],attributes:["a plain \
+object of strings",s=>ma("Object",s)&&Object.values(s).every(Un)],silent:Ee,merge:Ee,replace:Ee,timerSeconds:oe,tags:["a\
+n array of strings",s=>Array.isArray(s)&&s.every(Un)]},Yl={...Bn,kind:Ae,timeline:Ae,id:Ae,target:oe,clientTime:Ae,expectedRevision:oe,
+targetId:Ae},um={muted:Ee,mutedUntilMillis:oe,pinned:Ee,markedUnread:Ee,attributes:Bn.attributes,notificationLevel:[li.join(
 " or "),s=>li.includes(s)]},hm={tag:Ae,withoutReplies:Ee,last:oe,count:oe,around:oe,after:oe,optimistic:Ee},mm={first:oe,
 last:oe},Xl={user:Ae,device:Ae,conversations:Ae,maxAttempts:oe,maxAgeMillis:oe,maxBehind:oe,migrations:["an array of fun\
-ctions",s=>Array.isArray(s)&&s.every(Bn)],overwritingEdits:Ee,withoutPushes:Ee,dial:Un,token:Un,appVersion:Ae,onEvent:Un,
+ctions",s=>Array.isArray(s)&&s.every(Wn)],overwritingEdits:Ee,withoutPushes:Ee,dial:Nn,token:Nn,appVersion:Ae,onEvent:Nn,
 adoptCopy:Ee,maxStoreBytes:oe,offline:Ee};function pt(s,e,t,i=[]){v(ma("Object",e),s,"must be an object");let r=e,n=Object.
 keys(t);for(let o of Object.keys(r))v(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);for(let[o,[a,d]]of Object.
 entries(t)){let l=r[o]===void 0||r[o]===null;v(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var Ds=s=>pt("the content",s,Yl);
@@ -1467,12 +1467,12 @@ function Zl(s){pt("the submission",s,Yl,["kind","timeline"])}function Cs(s,e){pt
 "the view",s,hm,["count"]),X("last",s.last??0),X("count",s.count),X("around",s.around??0),X("after",s.after??0),v(!s.around||
 !s.last,"around","must not go with last"),!s.tag)return;Wt("tag",[s.tag]);let e=!ai(s.tag)&&!s.withoutReplies;v(e,"tag",
 "must not be that of a reaction, or go with withoutReplies")}var fa=s=>pt("the interval",s,mm,["first","last"]);function tc(s){
-pt("the options",s,{...Xl,store:["a Store",t=>["scan","commit"].every(i=>Bn(Object(t)[i]))]},["user","device","dial","st\
-ore"])}function ic(s){pt("the options",s,{...Xl,name:Ae,store:Un},["user","device","dial"])}function sc(s){pt("the optio\
-ns",s,{timeoutMillis:oe,signal:["an AbortSignal",t=>Bn(Object(t).addEventListener)]})}function Wn(s,e){pt("the watch",{presence:s,
-receipts:e},{presence:Nn.tags,receipts:Nn.tags},["presence","receipts"]),s.forEach(ns),e.forEach(Xe),v(!e.some(t=>t.startsWith(
+pt("the options",s,{...Xl,store:["a Store",t=>["scan","commit"].every(i=>Wn(Object(t)[i]))]},["user","device","dial","st\
+ore"])}function ic(s){pt("the options",s,{...Xl,name:Ae,store:Nn},["user","device","dial"])}function sc(s){pt("the optio\
+ns",s,{timeoutMillis:oe,signal:["an AbortSignal",t=>Wn(Object(t).addEventListener)]})}function Hn(s,e){pt("the watch",{presence:s,
+receipts:e},{presence:Bn.tags,receipts:Bn.tags},["presence","receipts"]),s.forEach(ns),e.forEach(Xe),v(!e.some(t=>t.startsWith(
 "presence/")),"receipts","must not begin with presence/")}var As=Symbol("spread");var $i=class s{#e;constructor(e){this.#e=e}static async open(e,t){ad(t);let i=`${t.user}#${t.device}`,r=await hd(e,i,t.migrations??
-[],t.adoptCopy),n=jl(new Ur(t,e,r));return await n.ledger.load(),await n.outbox.load(),await n.blocks.load(),n.copies.load(),
+[],t.adoptCopy),n=jl(new Nr(t,e,r));return await n.ledger.load(),await n.outbox.load(),await n.blocks.load(),n.copies.load(),
 new s(n)}[As](){return this.#e.link.spread(),this}get inbox(){return this.#e.ledger.inbox}get clockOffset(){return this.#e.
 ledger.account.offsetMillis??0}isFeed(e){return this.#e.ledger.isFeed(e)}isMessage(e){return this.#e.ledger.isMessage(e)}stats(){
 return{...this.#e.ledger.stats}}timeline(e){return this.#e.ledger.timelines.get(e)?.saved}timelines(){let e=Array.from(this.#e.
@@ -1528,7 +1528,7 @@ unread}),s.holes.settle(e),await Sl(s.ledger.store,e,s.ledger.writtenIn(e)),s.le
 nc(s),s.link.connect(e),s.subscriptions.reset(),s.channels.reset(),s.marks.reset(),s.reports.reset(),s.ledger.hasDialog.
 clear(),s.ledger.unknownSources.clear(),await pa(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||(await pa(s,s.ledger.
 deviceInbox,!1),await pa(s,ji,!0));for(let t of s.ledger.timelines.values())Object.assign(t,ws),s.holes.endPull(t),s.ledger.
-pending.add(t);s.dialogs.beginListing()}function nc(s){s.link.up=!1,s.audiences.disconnect(),s.outbox.disconnect()}var Hn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.queued=Promise.resolve();this.#e=!!t.readOnly,
+pending.add(t);s.dialogs.beginListing()}function nc(s){s.link.up=!1,s.audiences.disconnect(),s.outbox.disconnect()}var Gn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.queued=Promise.resolve();this.#e=!!t.readOnly,
 this.#n()}#e;#t;static async open(e){let t=new Sr(e.store);return new s(e,t,await oc(t,e))}take(e){let t=this.queued.then(
 ()=>this.failed?Promise.reject(this.failed):e());return this.queued=t.catch(()=>this.#i()),t}fail(e){this.failed||(this.
 failed=e,clearTimeout(this.#t),this.keeper?.failed(e))}recover(){let e=async()=>{this.disk.readOnly&&(await this.disk.probe(),
@@ -1546,7 +1546,7 @@ watch(i),call:i=>this.#O(i),shownChanged:()=>this.#F(),overlayChanged:i=>this.#i
 i)}),this.#t=new pr(e,{connected:i=>this.#q(i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#B({kind:"refused",timeline:"",
 reason:r.title}):this.#n.watching(i),measured:i=>this.#G(i),disconnected:()=>this.#j(),statusChanged:()=>this.#C(),suspending:()=>this.#R(
 (i,r)=>i.flush(r,!0))})}#e;#t;#i;#s;#n;#r;#o=new Or;#a={listLoaded:!1,caughtUp:!1,readOnly:!1,clockOffset:0,clockError:0};#d;#l;#c;#h=new Mr;#u;#f;#y=!1;#v=0;#p=0;static async open(e){
-await td();let t=await Hn.open(e).catch(r=>Promise.reject(Y(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#D()).catch(
+await td();let t=await Gn.open(e).catch(r=>Promise.reject(Y(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#D()).catch(
 r=>t.fail(Y(r,"STORE"))),t.failed)throw t.failed;return i}get#m(){return this.#e.replica}get status(){let{status:e}=this.#t;
 return{...e,...this.#a,caughtUp:this.#a.caughtUp&&e.phase==="online"}}get clockOffset(){return this.#m.clockOffset}get offline(){
 return!this.#t.wanted}#g={submit:e=>this.#b((t,i)=>t.submit(i,e,{salted:!0})),submitTimed:e=>this.#g.submit(e),submitMerging:e=>this.#g.
@@ -1583,7 +1583,7 @@ this.#a,e))!==t&&this.#C()}#G(e){this.#P(async()=>{await this.#S((i,r)=>i.setClo
 this.#A({clockOffset:t,clockError:e.clockError+Math.abs(e.clockOffset-t)})})}async#$(e){this.#t.hurry(),await this.#b((o,a)=>o.
 receive(a,{dialogs_changed:{}}));let t=this.#t.status.phase!=="online";t&&await new Promise(o=>e.connected=o);let r=this.#m.
 timelines().filter(o=>o.priority>k.Background&&!o.fromNow&&!o.left).filter(o=>!t||!o.listed&&o.id!==this.#m.inbox).map(o=>o.
-id),n=await Ko(this.options.user,r,o=>this.#t.call(o));await this.#b((o,a)=>(e.begun=!0,o.receive(a,...n)))}async#V(e){if(this.#a.
+id),n=await Jo(this.options.user,r,o=>this.#t.call(o));await this.#b((o,a)=>(e.begun=!0,o.receive(a,...n)))}async#V(e){if(this.#a.
 listLoaded&&this.#a.caughtUp&&this.#d?.alive&&!this.#o.waiting)return;let{listLoaded:t,caughtUp:i,sent:r}=this.#m.progress();
 t&&!this.#a.listLoaded&&this.#F(),this.#A({listLoaded:t,caughtUp:!!this.#d?.alive&&(i||this.#a.caughtUp)}),this.#o.review(
 this.#t.status,i&&r),!(!e||!i||!this.#o.waiting||this.#m.awaitsConfirmation())&&this.#L(await this.#m.flush(this.#M(),!0),
@@ -1602,7 +1602,7 @@ this.#B(d);this.#H(n),this.#n.shown.all.size+this.#r.priorities.beneath.size>0&&
 this.#o.waiting)&&this.#P(()=>this.#V(t))}#N(e){if(clearTimeout(this.#c),e===void 0)return;let t=Math.min(Math.max(0,e-this.#M()),
 2**31-1);this.#c=setTimeout(()=>this.#R((i,r)=>i.tick(r)),t)}#B(e){if(this.#e.disk.readOnly)return;this.#n.take(e);let{onEvent:t}=this.
 options;t&&queueMicrotask(()=>t(vd(e)))}#H(e){if(!this.#e.disk.readOnly)for(let t of e)this.#s.wake(t,this.#m.timeline(t))}};
-function Es(){}var Gn=class s{#e;#t;#i=new cr;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
+function Es(){}var $n=class s{#e;#t;#i=new cr;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
 tc(e);let t=i=>Vi.open({...e,offline:i});return new s(e.user,new gi(await t(e.offline),t,e.store))}async send(e,t){return Ds(
 t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return Ds(i),this.submit({...i,kind:"edit",timeline:e,
 target:t})}async amend(e,t,i){return Ds(i),this.submit({...i,kind:"edit",timeline:e,targetId:t})}recall(e,t){return this.
@@ -1624,8 +1624,8 @@ return this.#n(e,{muted:t!==0,mutedUntilMillis:t})}setNotificationLevel(e,t,i=0)
 {muted:r,notificationLevel:t,mutedUntilMillis:i})}pin(e,t){return this.#n(e,{pinned:t})}setMarkedUnread(e,t){return this.#n(
 e,{markedUnread:t})}setDialogAttributes(e,t){return this.#n(e,{attributes:t})}async#n(e,t){return Cs(t,Object.keys(t)),this.
 updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.run("hide",e)}forget(e){return this.#t.run(
-"forget",e)}async evict(e){return Xe(e),this.#t.run("evict",e)}usage(){return this.#t.run("usage")}async watch(e,t){return Wn(
-e,t),this.#t.run("watch",[...e],[...t])}async call(e){return No(e),this.#t.run("call",e)}async search(e){return No({search:e}),
+"forget",e)}async evict(e){return Xe(e),this.#t.run("evict",e)}usage(){return this.#t.run("usage")}async watch(e,t){return Hn(
+e,t),this.#t.run("watch",[...e],[...t])}async call(e){return Bo(e),this.#t.run("call",e)}async search(e){return Bo({search:e}),
 this.#t.run("search",e)}async setTyping(e,t){Xe(e),v(typeof t=="boolean","typing","must be true or false");let i=this.#i.
 next(e,t);i&&await this.signal(e,i).catch(r=>{if(this.#i.reset(e),r.reason!=="OFFLINE")throw r})}async signal(e,t,i=""){
 Ds({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:xe(i)};ld(e,t,r.payload),await this.#t.run("ca\
@@ -1636,11 +1636,11 @@ observe({of:"outbox"},e)}timelines(e){return this.#t.observe({of:"timelines"},e)
 flatMap(i=>i.unreadThreads??[]).sort((i,r)=>r.activityMillis-i.activityMillis)))}blocks(e){return this.#t.observe({of:"b\
 locks"},e)}totals(e){return this.#t.observe({of:"timelines",totals:!0},t=>e(t))}window(e,t,i,r){return X("last",t),X("co\
 unt",i),this.view(e,{last:t,count:i},r)}view(e,t,i){ec(t);let r={...t,of:"window",timeline:e,last:t.last??0};return this.#t.
-observe(r,i)}presence(e,t,i){return Xi(()=>(Wn(e,[]),this.#t.observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){
+observe(r,i)}presence(e,t,i){return Xi(()=>(Hn(e,[]),this.#t.observe({of:"presence",users:[...e]},t,i)),i)}typing(e,t,i){
 return this.#r("typing",e,t,i)}receipts(e,t,i){let r=0,n=o=>(r++===0||o)&&t(o??{});return this.#r("receipts",e,n,i)}show(e,t){
-return this.#r("shown",e,()=>{},t)}#r(e,t,i,r){return Xi(()=>(Wn([],[t]),v(t!==this.inbox,"timeline","must not be the in\
+return this.#r("shown",e,()=>{},t)}#r(e,t,i,r){return Xi(()=>(Hn([],[t]),v(t!==this.inbox,"timeline","must not be the in\
 box"),this.#t.observe({of:e,timeline:t},i,r)),r)}consume(e,t){this.#t.consume(e,t)}close(){return this.#t.close()}logout(){
-return this.#t.run("logout")}};function $n(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var Vn=class{constructor(e,t,i,r){this.
+return this.#t.run("logout")}};function Vn(s){return new Promise(e=>s.aborted?e(0):s.addEventListener("abort",e))}var zn=class{constructor(e,t,i,r){this.
 name=e;this.fenced=t;this.ended=i;this.hold=r;this.#n=e+`
 fenced`,this.#r=e+`
 term `;let n={signal:i};i.addEventListener("abort",()=>this.#e.abort()),globalThis.document?.addEventListener("freeze",()=>this.#o(
@@ -1650,14 +1650,14 @@ resolve();#n;#r;run(){let e=()=>this.#a().finally(()=>this.#s);return this.fence
 shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i=t.find(n=>n.name===this.name)?.clientId;
 !(this.fenced&&t.some(n=>n.name===this.#n&&n.clientId===i))||this.#t||!e()||(this.#i=!0,this.#e.abort())}#o(e){e!==this.#t&&
 (this.#t=e,this.#e.abort())}async#a(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#i?{steal:!0}:
-{signal:e.signal};this.#i=!1;try{this.#t?await $n(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
+{signal:e.signal};this.#i=!1;try{this.#t?await Vn(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
 if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=ni(),i=navigator.locks.
 request(this.#r+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#r)).map(a=>a.
 name.slice(this.#r.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
-this.#s=Promise.allSettled([this.#s,i]),await Promise.race([$n(e.signal),i]),this.fenced&&this.#t||await i}};var bm=5e3,zn=class{constructor(e,t){this.host=e;this.term=t}#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){let{id:e,
+this.#s=Promise.allSettled([this.#s,i]),await Promise.race([Vn(e.signal),i]),this.fenced&&this.#t||await i}};var bm=5e3,Kn=class{constructor(e,t){this.host=e;this.term=t}#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){let{id:e,
 over:t}=this.term,i;this.#r();try{i=await this.host.openStore();let o=d=>this.#n({is:"event",from:e,event:d}),a=this.#i=
 await Vi.open({...this.host.options,store:i,onEvent:o});a.observe({of:"status"},({phase:d,error:l})=>{d==="failed"&&l.reason!==
-"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#r()}catch(o){this.#o(ot(o))}await $n(t),
+"CLOSED"&&this.#o(l)}),this.host.consumers.forEach((d,l)=>a.consume(l,d)),this.#r()}catch(o){this.#o(ot(o))}await Vn(t),
 this.host.say({is:"resigned",from:e}),await this.#i?.abandon(),i?.close?.();let r=new AbortController,n=setTimeout(()=>r.
 abort(),bm);await Promise.allSettled(this.#t.map(o=>this.#c(o,r.signal,()=>{}))),clearTimeout(n)}async close(e){this.#i?
 await this.#i.close(async()=>e()):e()}consume(e,t){this.#i?.consume(e,t)}hear(e){if(!(this.term.over.aborted||e.to&&e.to!==
@@ -1693,12 +1693,12 @@ ConstraintError")throw o}throw i.end(),this.end()}};function ba(s,e,t){return ne
 e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(ya));n.oncomplete=
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}async function Ta(s){pe(globalThis.navigator?.locks,"navigator.locks","use Device.open"),pe(globalThis.BroadcastChannel,
 "BroadcastChannel","use Device.open"),ic(s);let e=async i=>{let r=new xa({...s,offline:i});return await r.opened,r},t=new gi(
-await e(s.offline),e);return vm(t,cc(s)),new Gn(s.user,t)}var cc=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function vm(s,e){
+await e(s.offline),e);return vm(t,cc(s)),new $n(s.user,t)}var cc=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function vm(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
 tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var lc=1e3,wm=2,ka=6,xa=class{constructor(e){this.options=e;this.#e=
 ni();this.#s=new AbortController;this.#r=new Map;this.#o=new Map;this.#d=0;this.#h=0;this.#u=!1;this.#f=Date.now();this.
 status=mi;this.#y=new pi;this.#t=cc(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
-this.#a=new Vn(this.#t,!e.store,t,i=>this.#I(i)),this.#n=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=
+this.#a=new zn(this.#t,!e.store,t,i=>this.#I(i)),this.#n=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=
 ({data:r})=>this.#T(r),this.#w({is:"who",from:this.#e});let i=setInterval(()=>this.#q(),lc);return this.#a.run().finally(
 ()=>clearInterval(i))}).catch(i=>this.#O(Y(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run(
 "stats").then(()=>this.run("stats"))}#e;#t;#i;#s;#n;#r;#o;#a;#d;#l;#c;#h;#u;#f;#y;get clockOffset(){return this.status.clockOffset}run(e,...t){
@@ -1724,7 +1724,7 @@ signal.aborted){this.#s.abort(e),this.#i.close();for(let t of this.#r.keys())thi
 get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,error:ot(r)};"query"in t&&t.query.of==="stat\
 us"&&queueMicrotask(()=>this.#k(e,n)),("command"in t||t.query.of==="synced")&&i?.(r)}async#I(e){let t={...this.options,offline:this.
 offline},i=this.#t,r=()=>t.store?.(i)??wa(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#w.
-bind(this)};this.#c=new zn(n,e),await this.#c.run()}#q(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>ka*lc;
+bind(this)};this.#c=new Kn(n,e),await this.#c.run()}#q(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>ka*lc;
 if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#c?.term.id&&this.#_(this.#l),++this.#h%wm===0&&this.#w({is:"who",from:this.#e}),
 !(this.#h<ka)){if(!this.#u){this.#u=!0;let t=ot(z("the tab that holds the store does not answer"));this.#C({...this.status,
 phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#h>=ka).catch(()=>{})}}#j(e){this.#h=0,!(e!==this.#l||
@@ -1740,36 +1740,36 @@ at this refers to."),[me]:qt("inherited","This device was restored from a backup
 "outdated","A newer change has overtaken this."),[Je]:qt("participants-changed","The server was restored, and the member\
 s may have changed.")}));function Ft({reason:s,detail:e},t){let i=km.get(s)??qt("other","Something went wrong.");return s===
 "REFUSED"&&e?{...i,text:e}:s!=="PERMISSION_DENIED"?i:t?.left?jt("left","You are no longer in this conversation."):t?.role===
-"reader"?jt("read-only","You can only read this conversation."):t?.direct?{...i,text:"This cannot be delivered."}:i}function Kn(s){let e=s.shift(),t=(e.hello?21e3:16e4)-JSON.stringify(e).length,i=[];for(;s.length>0&&i.length<60;){let{history:r,
+"reader"?jt("read-only","You can only read this conversation."):t?.direct?{...i,text:"This cannot be delivered."}:i}function Jn(s){let e=s.shift(),t=(e.hello?21e3:16e4)-JSON.stringify(e).length,i=[];for(;s.length>0&&i.length<60;){let{history:r,
 ...n}=s[0];if(t-=JSON.stringify(s[0]).length+1,t<0||n.report||r&&(!e.hello||i.length>0))break;s.shift(),r&&(e={...e,history:r}),
 e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function Ls({
 frames:s,...e}){return s?.length?s.flatMap(Ls):[e]}var Oa="tidemark.v1.json",fc="tidemark.v2.json",xm="tidemark.credit";function Sa(s,e=pe(globalThis.WebSocket,"WebSocket",
 "pass one")){let t=e===globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[fc,Oa,xm]:Oa,r=n=>{try{return new e(n,
 i)}catch(o){if(!t)throw o;return new e(n,Oa)}};return hr(s,(n,o)=>Tm(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function Tm(s,e){
-let t=[],i=!1,r,n=()=>{for(;t.length>0;)s.send(r?Kn(t):JSON.stringify(t.shift()))},o=d=>e.closed(d),a=async()=>{s.protocol===
+let t=[],i=!1,r,n=()=>{for(;t.length>0;)s.send(r?Jn(t):JSON.stringify(t.shift()))},o=d=>e.closed(d),a=async()=>{s.protocol===
 fc&&(r=yi.get(t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.
 addEventListener("open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of Ls(JSON.parse(String(
 d))))l.checkpoint?s.send(JSON.stringify({checkpoint:l.checkpoint})):e.frame(l)}catch(l){o(l)}}),s.addEventListener("erro\
 r",()=>o(z("the WebSocket has failed"))),s.addEventListener("close",()=>o(z("the WebSocket was closed"))),{send(d){t.push(
 d),i&&(r?t.length===1&&Promise.resolve().then(n).catch(o):n())},close:()=>s.close()}}var _m=16384,Mm=3e4,Pa=({token:s})=>s?{Authorization:"Bearer "+s}:{};function Is(s,e,t,i){let r={...Pa(e),"Content-Type":"\
-application/x-ndjson"};return fetch(s,{method:"POST",headers:r,body:t,credentials:"include",...i})}function Jn(s,e,t){return new Promise(
+application/x-ndjson"};return fetch(s,{method:"POST",headers:r,body:t,credentials:"include",...i})}function Qn(s,e,t){return new Promise(
 (i,r)=>{let n=Date.now(),o=setTimeout(()=>{s.ranOut(),r(z("the gateway is silent"))},s.allows(Mm,e));t.then(i,r).then(()=>{
 clearTimeout(o),s.waited(Date.now()-n)})})}var Ra=s=>!!s.headers.get("Content-Type")?.startsWith("application/problem+js\
 on");function pc(s){if(s.closed.aborted)throw z();let e={stop:new AbortController,heard:Date.now(),tell:s.tell};return s.
-streams.add(e),e.stop.signal.addEventListener("abort",()=>s.streams.delete(e)),e}function Qn(s){for(let e of s.streams)e.
+streams.add(e),e.stop.signal.addEventListener("abort",()=>s.streams.delete(e)),e}function Yn(s){for(let e of s.streams)e.
 stop.abort()}function gc({following:s},{subscribe:e,unsubscribe:t}){for(let i of e?.timelines??[])s.set(i.timeline,i);t&&
 s.delete(t)}function bc({following:s},{messages:e,head:t,trimmed:i,caught_up:r,ended:n}){s.delete(n?.metadata?.timeline??
 "");let o=e?.messages?.at(-1),a=o??t??i??r,d=s.get(a?.timeline??"");if(!d||r&&!d.newest)return;let l=u(a)-(i?1:0);s.set(
 d.timeline,{timeline:d.timeline,after_seq_id:String(l),digest:o?.digest})}async function qs(s){if(Ra(s))return s.json();
-throw Yn(s)}var Yn=s=>z(`the gateway's address has answered with status ${s.status}`);async function Xn(s,e,t){let{signal:i}=e.
+throw Xn(s)}var Xn=s=>z(`the gateway's address has answered with status ${s.status}`);async function Zn(s,e,t){let{signal:i}=e.
 stop,r=s.body.getReader(),n=new TextDecoder;try{for(let o="";!i.aborted;){let{done:a,value:d}=await r.read();if(a)throw z(
 "the event stream has ended");e.heard=Date.now();let l=(o+n.decode(d,{stream:!0})).split(`
 
 `);o=l.pop();for(let c of l){let[,h,p]=/(?:^|\n)event: (\w+)\ndata: ([^\n]*)/.exec(c)??[];h&&!i.aborted&&t(h,JSON.parse(
-p))}o.includes("data: ")&&!i.aborted&&e.tell({coming_bytes:_m})}}catch(o){if(!i.aborted)throw o}}var Om=256,js={},Zn=class{constructor(e){this.line=e}#e=new Map;#t=0;#i;#s=!1;async open(e){let{line:t}=this;Qn(t);let i=pc(
+p))}o.includes("data: ")&&!i.aborted&&e.tell({coming_bytes:_m})}}catch(o){if(!i.aborted)throw o}}var Om=256,js={},eo=class{constructor(e){this.line=e}#e=new Map;#t=0;#i;#s=!1;async open(e){let{line:t}=this;Yn(t);let i=pc(
 t),{signal:r}=i.stop;r.addEventListener("abort",()=>this.#a());let n=[{hello:t.hello}];for(let p=[...t.following.values()];p.
 length>0;)n.push({subscribe:{timelines:p.splice(0,Om)}});Object.keys(t.watch).length>0&&n.push({watch:t.watch});let[o,a]=await this.#r(
-"/v1/events",n.concat(e??[]),r);if(!o.ok)return{goodbye:await qs(o)};Xn(o,i,(p,y)=>{p==="stream"?this.#i=y.id:p==="frame"&&
+"/v1/events",n.concat(e??[]),r);if(!o.ok)return{goodbye:await qs(o)};Zn(o,i,(p,y)=>{p==="stream"?this.#i=y.id:p==="frame"&&
 this.#o(y,i)}).catch(t.fail);let l=await a,c=l.at(e?-1:0),h=l.find(p=>p.problem)?.problem;if(h)throw z(`the stream could\
  not be resumed: ${h.title}: ${h.detail}`);return this.#s&&!e?.sync_dialogs&&t.tell({dialogs_changed:{}}),c}async reopen(e){
 let t=await this.open(e);return t.goodbye&&this.line.tell(t),t}async change(e){let{line:t}=this;gc(t,e);let i=await this.#n(
@@ -1790,34 +1790,34 @@ ice/ListDialogs",count_tags:"TimelineService/CountTags",list_threads:"TimelineSe
 Service/ListBlocks",update_blocks:"TimelineService/UpdateBlocks",search:"SearchService/Search"};async function vc(s,e,t,i){
 let r=Object.keys(yc).find(d=>e[d]);if(!r)return[{problem:{title:"INVALID_ARGUMENT",status:400,detail:"frame has no requ\
 est"}},null];let n=await fetch(`${s}/tidemark.v1.${yc[r]}`,{method:"POST",headers:{...t,"Content-Type":"application/json"},
-body:JSON.stringify(e[r]),credentials:"include",signal:i}),o=await n.json().catch(()=>Promise.reject(Yn(n))),a=r==="sign\
+body:JSON.stringify(e[r]),credentials:"include",signal:i}),o=await n.json().catch(()=>Promise.reject(Xn(n))),a=r==="sign\
 al"?"signalled":r;return[n.ok?{[a]:o}:{problem:Sm(n,o)},n.headers.get("Date")]}function Sm(s,{message:e,details:t}){let i=t?.
-find(d=>d.type==="google.rpc.ErrorInfo");if(!i)throw Yn(s);let r=d=>new TextDecoder().decode(d),n=Zi(i.value),o=eo(n,3).
-map(d=>[r(eo(d,1)[0]),r(eo(d,2)[0])]),a=s.headers.get("Retry-After");return{title:r(eo(n,1)[0]),status:s.status,detail:e,
-metadata:Object.fromEntries(o),retry_after_millis:a?1e3*Number(a):void 0}}function eo(s,e){let t=[],i=0,r=()=>{let n=s[i++]??
-0;return n<128?n:n-128+128*r()};for(;i<s.length;){let[n,o]=[r(),r()];n>>>3===e&&t.push(s.subarray(i,i+o)),i+=o}return t}var Pm=8192,to=class{constructor(e,t,i,r){this.gateway=e;this.listener=t;this.patience=i;this.downgrade=r}#e=new AbortController;#t=[];#i={};#s="";#n=!1;#r;#o;get pongTime(){
+find(d=>d.type==="google.rpc.ErrorInfo");if(!i)throw Xn(s);let r=d=>new TextDecoder().decode(d),n=Zi(i.value),o=to(n,3).
+map(d=>[r(to(d,1)[0]),r(to(d,2)[0])]),a=s.headers.get("Retry-After");return{title:r(to(n,1)[0]),status:s.status,detail:e,
+metadata:Object.fromEntries(o),retry_after_millis:a?1e3*Number(a):void 0}}function to(s,e){let t=[],i=0,r=()=>{let n=s[i++]??
+0;return n<128?n:n-128+128*r()};for(;i<s.length;){let[n,o]=[r(),r()];n>>>3===e&&t.push(s.subarray(i,i+o)),i+=o}return t}var Pm=8192,io=class{constructor(e,t,i,r){this.gateway=e;this.listener=t;this.patience=i;this.downgrade=r}#e=new AbortController;#t=[];#i={};#s="";#n=!1;#r;#o;get pongTime(){
 return this.#o?.pongTime}get clockStep(){return this.#o?.clockStep}send(e){if(this.#o)return this.#o.send(e);if(e.hello)
 return void this.#a(e).catch(t=>this.listener.closed(t));this.#t.push(e),this.#c()}close(){this.#e.abort(),this.#o?.close()}async#a(e){
 this.#i=e.hello;let t=yi.get(this.#i),i=t&&await this.#d(e);if(this.#e.signal.aborted)return;if(!i)return this.#o=this.downgrade.
 now(),this.#o.send(e);if(!i.ok)return this.listener.frame({goodbye:await qs(i)});let r=Promise.resolve(),n=(a,d)=>{if(a===
 "stream"&&(this.#s=`${this.gateway}/v1/frames?stream=${d.id}`),a!=="frame")return;let l=Ls(d);l.some(c=>c.welcome&&c.id===
-e.id)&&(r=r.then(t)),r=r.then(()=>l.forEach(c=>this.#l(c))).catch(c=>this.listener.closed(c))},o=a=>n("frame",a);await Xn(
+e.id)&&(r=r.then(t)),r=r.then(()=>l.forEach(c=>this.#l(c))).catch(c=>this.listener.closed(c))},o=a=>n("frame",a);await Zn(
 i,{stop:this.#e,heard:0,tell:o},n).finally(()=>r)}async#d(e){let t=this.gateway+"/v1/session/events?credit",i={signal:this.#e.
 signal},r=await Is(t,this.#i,JSON.stringify(e),i).catch(()=>{});if(!r||r.ok||Ra(r)&&![404,405].includes(r.status))return r;
 await r.arrayBuffer()}#l(e){if(e.checkpoint)return this.send({checkpoint:e.checkpoint});if(e.goodbye?.title==="RENEWAL")
 return this.listener.closed(new et);this.#r&&e.id===this.#r.id&&(e.welcome&&(this.#i={...this.#i,token:this.#r.renew}),this.#r=
 void 0,this.#c()),this.listener.frame(e)}#c(){if(this.#n)return;this.#n=!0;let e=async()=>{for(;this.#t.length>0&&!this.#r&&
 !this.#e.signal.aborted;)await this.#h();this.#n=!1};Promise.resolve().then(e).catch(t=>this.listener.closed(t))}async#h(){
-let e=[...this.#t],t=Kn(this.#t);e.length-=this.#t.length,this.#r=e.find(a=>a.renew);let i={signal:this.#e.signal,keepalive:!!e[0].
-report&&t.length<=Pm},r=await Jn(this.patience,t.length,Is(this.#s,this.#i,t,i));if(r.ok)return;let n=await qs(r),o={title:Pt,
+let e=[...this.#t],t=Jn(this.#t);e.length-=this.#t.length,this.#r=e.find(a=>a.renew);let i={signal:this.#e.signal,keepalive:!!e[0].
+report&&t.length<=Pm},r=await Qn(this.patience,t.length,Is(this.#s,this.#i,t,i));if(r.ok)return;let n=await qs(r),o={title:Pt,
 status:409,retry_after_millis:1e3};for(let{id:a,append:d,accept_echo:l}of[...e,...this.#t])d&&l&&this.listener.frame({id:a,
-problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Ca(s){let e=!1,t=new bi;return hr(s,(i,r)=>{let n=()=>new Da(i,r,t);return e?(e=!1,n()):new to(i,r,t,{now:n,next:()=>e=
+problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Ca(s){let e=!1,t=new bi;return hr(s,(i,r)=>{let n=()=>new Da(i,r,t);return e?(e=!1,n()):new io(i,r,t,{now:n,next:()=>e=
 !0})})}var wc=9e4,Da=class{constructor(e,t,i){this.listener=t;this.patience=i;this.pongTime=15e3;this.clockStep=1e3;this.#e=
 new AbortController;this.#s=Promise.resolve();this.#n=!1;this.#r=wc;this.#t={gateway:e,closed:this.#e.signal,hello:{},watch:{},
-following:new Map,streams:new Set,tell:r=>t.frame(r),fail:r=>t.closed(r),reopenSoon:()=>this.#a()},this.#i=new Zn(this.#t)}#e;#t;#i;#s;#n;#r;send(e){
+following:new Map,streams:new Set,tell:r=>t.frame(r),fail:r=>t.closed(r),reopenSoon:()=>this.#a()},this.#i=new eo(this.#t)}#e;#t;#i;#s;#n;#r;send(e){
 let t=r=>r.problem?.status===401&&!e.renew,i=r=>this.listener.frame(t(r)?{goodbye:r.problem}:{...r,id:e.id});e.ping?this.#h().
-then(i,this.#t.fail):this.#o(async()=>i(await this.#d(e)),JSON.stringify(e).length)}close(){this.#e.abort(),Qn(this.#t)}#o(e,t=0){
-this.#s=this.#s.then(async()=>{this.#e.signal.aborted||await Jn(this.patience,t,e()).catch(this.#t.fail)})}#a(){this.#n||
+then(i,this.#t.fail):this.#o(async()=>i(await this.#d(e)),JSON.stringify(e).length)}close(){this.#e.abort(),Yn(this.#t)}#o(e,t=0){
+this.#s=this.#s.then(async()=>{this.#e.signal.aborted||await Qn(this.patience,t,e()).catch(this.#t.fail)})}#a(){this.#n||
 (this.#n=!0,this.#o(()=>(this.#n=!1,this.#i.reopen())))}async#d(e){let{hello:t,subscribe:i,unsubscribe:r,watch:n,renew:o}=e;
 return t?this.#l(t):i||r||n||o?this.#i.change(e):await this.#i.call(e)??(await this.#c(e))[0]}async#l(e){this.#t.hello=e;
 let t=await this.#i.open();return this.#r=Math.max(wc,3*(t.welcome?.heartbeat_millis??0)),t}#c(e){return vc(this.#t.gateway,
@@ -1828,7 +1828,7 @@ signal:AbortSignal.timeout(2e4)},n=await fetch("api/"+s,r).catch(()=>{});if(n?.o
 "This device was signed out. Wipe it, and sign in again.");if(!(n&&n.status<500&&n.headers.get("Content-Type")?.startsWith(
 "text/plain")))throw new Error("The server cannot be reached. Try again later.");let a=(await n.text()).trim();throw new Error(
 `${a.charAt(0).toUpperCase()}${a.slice(1)}.`)}var kc=async()=>(await Fs("gateways")).map(s=>s.startsWith("/")?location.origin+
-s:s),xc=()=>Fs("search-server"),io=(s,e)=>Fs("sign-in",{user:s,device:e}),Us=class{constructor(e){this.session=e}session;token=()=>Fs(
+s:s),xc=()=>Fs("search-server"),so=(s,e)=>Fs("sign-in",{user:s,device:e}),Us=class{constructor(e){this.session=e}session;token=()=>Fs(
 "token",{},this.session);async signOut(e){await this.#e("sign-out",{device:e}).catch(t=>{if(!(t instanceof nt))throw t})}create(e){
 return this.#e("conversations",e)}openGroups(){return this.#e("open-groups",{})}join(e){return this.#e("join",{conversation:e})}leave(e){
 return this.#e("leave",{conversation:e})}add(e,t){return this.#e("members",{conversation:e,members:t})}remove(e,t){return this.#e(
@@ -1839,11 +1839,11 @@ return Fs(e,t,await this.token())}};var Tc=11;function Dm(s,e){var t=e.attribute
 0;d--)i=t[d],r=i.name,n=i.namespaceURI,o=i.value,n?(r=i.localName||r,a=s.getAttributeNS(n,r),a!==o&&(i.prefix==="xmlns"&&
 (r=i.name),s.setAttributeNS(n,r,o))):(a=s.getAttribute(r),a!==o&&s.setAttribute(r,o));for(var l=s.attributes,c=l.length-
 1;c>=0;c--)i=l[c],r=i.name,n=i.namespaceURI,n?(r=i.localName||r,e.hasAttributeNS(n,r)||s.removeAttributeNS(n,r)):e.hasAttribute(
-r)||s.removeAttribute(r)}}var so,Cm="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,Am=!!ae&&"cont\
+r)||s.removeAttribute(r)}}var ro,Cm="http://www.w3.org/1999/xhtml",ae=typeof document>"u"?void 0:document,Am=!!ae&&"cont\
 ent"in ae.createElement("template"),Em=!!ae&&ae.createRange&&"createContextualFragment"in ae.createRange();function Lm(s){
-var e=ae.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function Im(s){so||(so=ae.createRange(),
-so.selectNode(ae.body));var e=so.createContextualFragment(s);return e.childNodes[0]}function qm(s){var e=ae.createElement(
-"body");return e.innerHTML=s,e.childNodes[0]}function jm(s){return s=s.trim(),Am?Lm(s):Em?Im(s):qm(s)}function ro(s,e){var t=s.
+var e=ae.createElement("template");return e.innerHTML=s,e.content.childNodes[0]}function Im(s){ro||(ro=ae.createRange(),
+ro.selectNode(ae.body));var e=ro.createContextualFragment(s);return e.childNodes[0]}function qm(s){var e=ae.createElement(
+"body");return e.innerHTML=s,e.childNodes[0]}function jm(s){return s=s.trim(),Am?Lm(s):Em?Im(s):qm(s)}function no(s,e){var t=s.
 nodeName,i=e.nodeName,r,n;return t===i?!0:(r=t.charCodeAt(0),n=i.charCodeAt(0),r<=90&&n>=97?t===i.toUpperCase():n<=90&&r>=
 97?i===t.toUpperCase():!1)}function Fm(s,e){return!e||e===Cm?ae.createElement(s):ae.createElementNS(e,s)}function Um(s,e){
 for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function Aa(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
@@ -1865,19 +1865,19 @@ appendChild(P)},A=r.childrenOnly===!0,ee=Object.create(null),le=[];function qe(S
 Ns)for(var K=S.firstChild;K;){var E=void 0;P&&(E=d(K))?qe(E):(x(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
 y(S)!==!1&&(P&&P.removeChild(S),x(S),je(S,K))}function ze(S){if(S.nodeType===Ns||S.nodeType===Mc)for(var P=S.firstChild;P;){
 var K=d(P);K&&(ee[K]=P),ze(P),P=P.nextSibling}}ze(t);function st(S){c(S);for(var P=S.firstChild;P;){var K=P.nextSibling,
-E=d(P);if(E){var N=ee[E];N&&ro(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
+E=d(P);if(E){var N=ee[E];N&&no(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
 var E=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=E}}function Ke(S,P,K){var E=d(P);if(E&&delete ee[E],!K){var N=h(S,P);if(N===
 !1||(N instanceof HTMLElement&&(S=N,ze(S)),s(S,P),p(S),F(S,P)===!1))return}S.nodeName!=="TEXTAREA"?ti(S,P):_c.TEXTAREA(S,
 P)}function ti(S,P){var K=U(S,P),E=P.firstChild,N=S.firstChild,si,rt,ri,$s,wt;e:for(;E;){for($s=E.nextSibling,si=d(E);!K&&
 N;){if(ri=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=$s,N=ri;continue e}rt=d(N);var Vs=N.nodeType,kt=void 0;if(Vs===
 E.nodeType&&(Vs===Ns?(si?si!==rt&&((wt=ee[si])?ri===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
-!1):rt&&(kt=!1),kt=kt!==!1&&ro(N,E),kt&&Ke(N,E)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
-kt){E=$s,N=ri;continue e}rt?qe(rt):Fe(N,S,!0),N=ri}if(si&&(wt=ee[si])&&ro(wt,E))K||de(S,wt),Ke(wt,E);else{var Ao=l(E);Ao!==
-!1&&(Ao&&(E=Ao),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ri}fe(S,N,rt);var Za=_c[S.nodeName];
-Za&&Za(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?ro(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
+!1):rt&&(kt=!1),kt=kt!==!1&&no(N,E),kt&&Ke(N,E)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
+kt){E=$s,N=ri;continue e}rt?qe(rt):Fe(N,S,!0),N=ri}if(si&&(wt=ee[si])&&no(wt,E))K||de(S,wt),Ke(wt,E);else{var Eo=l(E);Eo!==
+!1&&(Eo&&(E=Eo),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ri}fe(S,N,rt);var Za=_c[S.nodeName];
+Za&&Za(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?no(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
 Q=i;else if(vt===Oc||vt===Sc){if(ii===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)x(t);else{
-if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,A),le)for(var Do=0,yu=le.length;Do<yu;Do++){var Co=ee[le[Do]];Co&&Fe(Co,
-Co.parentNode,!1)}}return!A&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
+if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,A),le)for(var Co=0,yu=le.length;Co<yu;Co++){var Ao=ee[le[Co]];Ao&&Fe(Ao,
+Ao.parentNode,!1)}}return!A&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
 Q,t)),Q}}var Wm=Bm(Dm),Pc=Wm;function b(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var gt=s=>Object.keys(s).filter(e=>s[e]).join(" "),g=(s,e)=>s.querySelector(
 e),Nt=s=>document.importNode(g(document,"#"+s).content.firstElementChild,!0);function re(s,e){Pc(s,b(s.localName,{},...e),
@@ -1886,8 +1886,8 @@ e),Nt=s=>document.importNode(g(document,"#"+s).content.firstElementChild,!0);fun
 s.textContent!==e&&(s.textContent=e)}function Le(s,e){s.addEventListener("click",t=>{let i=t.target.closest("button");i&&
 e(i.dataset)})}function Bs({reason:s,message:e}){return s&&s!=="SIGNED_OUT"?Ft({reason:s}).text:e}async function Ws(s,e){
 let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),g(s,".error").textContent=""}catch(i){g(s,"\
-.error").textContent=Bs(i)}t.forEach(i=>i.disabled=!1)}function no(s,e){s.onsubmit=t=>{t.preventDefault(),Ws(s,()=>e(i=>String(
-new FormData(s).get(i)??"").trim()))}}function oo(s,e){return e.dataset.colour=String([...s].reduce((t,i)=>(t*31+i.codePointAt(
+.error").textContent=Bs(i)}t.forEach(i=>i.disabled=!1)}function oo(s,e){s.onsubmit=t=>{t.preventDefault(),Ws(s,()=>e(i=>String(
+new FormData(s).get(i)??"").trim()))}}function ao(s,e){return e.dataset.colour=String([...s].reduce((t,i)=>(t*31+i.codePointAt(
 0))%1009,0)%6),e}var Hs="service:chat",Ea=Hs+"#bot",$=s=>s===Ea?"Chat bot":C(s).replace(/^user:/,"");var zi=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0,optimistic:!0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){
 return this.#t.size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;
@@ -1896,30 +1896,30 @@ count+50})}newer(){this.#s({after:this.#e.after+50})}joinEnd(){!this.anchored||t
 count:Math.max(50,this.windows.at(-1).messages.length),after:0})}close(){this.#i.splice(0).forEach(e=>e()),this.windows=
 []}#s(e){let{device:t,changed:i}=this.account;Object.assign(this.#e,e),this.#t=new Set(this.filters),this.#i.forEach(r=>r()),
 this.#i=this.filters.map((r,n)=>t.view(this.id,{...r,...this.#e},o=>{this.windows[n]=o,o.loading?this.#t.add(r):this.#t.
-delete(r),i()})),i()}};var ao={recalled:!0,text:"Message removed",attributes:{},tags:[]},Hm={...ao,text:"This message has disappeared"},La={...ao,
+delete(r),i()})),i()}};var lo={recalled:!0,text:"Message removed",attributes:{},tags:[]},Hm={...lo,text:"This message has disappeared"},La={...lo,
 text:"Message of a blocked user"},Gm=s=>!!H(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Ki=s=>s.type!=="react\
-ion"&&s.type!=="about"&&!Gm(s);function lo(s){return{id:s.message_id,seq:u(s),sender:$(s.sender),text:Tt(s),time:new Date(
+ion"&&s.type!=="about"&&!Gm(s);function co(s){return{id:s.message_id,seq:u(s),sender:$(s.sender),text:Tt(s),time:new Date(
 s.client_time??s.server_time??Date.now()),attributes:s.attributes??{},edited:s.sender!==Ea&&!!(s.revision??s.attributes?.
-edited),tags:ue(s),root:L(s),notice:s.sender===Hs,...s.revision?.redacted&&ao,...s.revision?.expired&&Hm}}function Ia(s,e){
+edited),tags:ue(s),root:L(s),notice:s.sender===Hs,...s.revision?.redacted&&lo,...s.revision?.expired&&Hm}}function Ia(s,e){
 return{id:s.id,seq:0,sender:e,text:Tt(s),time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:ue(
-s),root:L(s),edited:s.kind==="edit",target:s.reason==="DIVERGED"?0:s.target,...s.kind==="recall"&&{...ao,text:"Remove th\
+s),root:L(s),edited:s.kind==="edit",target:s.reason==="DIVERGED"?0:s.target,...s.kind==="recall"&&{...lo,text:"Remove th\
 e message"}}}function bt(s,e){let t=Number(s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(
-a=>u(a)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Ki).map(a=>{let d=lo(a),l=s?.streamed?.[d.seq];return{
+a=>u(a)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Ki).map(a=>{let d=co(a),l=s?.streamed?.[d.seq];return{
 ...d,summary:s?.summaries?.[d.seq],...l!==void 0&&{text:l,streamed:!0},...r.has(d.seq)&&La}}),o=new Map(n.map(a=>[a.seq,
 a]));for(let a of s?.pending??[]){let d=a.kind==="append",l=o.get(a.target);(d?Ki(a):a.reason)?n.push(Ia(a,e)):l&&(l.pending=
 a)}return n}var qa=s=>new Intl.DateTimeFormat(void 0,s).format,Rc=s=>s.toDateString()===new Date().toDateString(),$m=qa(
 {dateStyle:"long"}),Vm=qa({dateStyle:"medium"}),ja=qa({timeStyle:"short"}),Fa=s=>Rc(s)?"Today":$m(s),Dc=s=>Rc(s)?ja(s):Vm(
-s);var Cc=32,co=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
+s);var Cc=32,uo=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
 flatMap(({window:e})=>bt(e,this.account.user))}show(e){for(let t of e.slice(0,Cc)){let i=this.#e.get(t)??{};this.#e.delete(
 t),this.#e.set(t,i),i.stop??=this.account.device.view(this.id,{around:t,count:1,optimistic:!0},r=>{i.window=r,this.account.
 changed()})}this.#t(Cc)}close(){this.#t(0)}#t(e){for(let[t,{stop:i}]of this.#e){if(this.#e.size<=e)return;i?.(),this.#e.
-delete(t)}}};var uo=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new zi(e,t,[{tag:ce(i)}]),this.#e=e.device.
+delete(t)}}};var ho=class{constructor(e,t,i){this.account=e;this.id=t;this.root=i;this.pager=new zi(e,t,[{tag:ce(i)}]),this.#e=e.device.
 view(t,{last:i,count:1,optimistic:!0},r=>{this.rootWindow=r,e.changed()})}account;id;root;pager;rootWindow;#e;#t=0;get following(){
 let{messages:e=[],summaries:t}=this.rootWindow??{};return u(e.at(-1))===this.root?!!t?.[this.root]?.following:void 0}get window(){
 return this.pager.windows[0]}markRead(){let{device:e,principal:t}=this.account,i=u(this.window?.messages.findLast(r=>C(r.
 sender)!==t));i<=Math.max(this.#t,this.window?.tagged?.read??0)||(this.#t=i,e.markTagRead(this.id,ce(this.root),i))}close(){
-this.#e(),this.pager.close()}};var ho=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new zi(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
-new co(e,t.id)}account;timeline;quotes;replies;permissions;members=[];unreadFrom=0;unreadSeen=!1;removed=new Set;#e;#t=0;get pager(){
+this.#e(),this.pager.close()}};var mo=class{constructor(e,t){this.account=e;this.timeline=t;this.#e=new zi(e,t.id,[{},{withoutReplies:!0}]),this.quotes=
+new uo(e,t.id)}account;timeline;quotes;replies;permissions;members=[];unreadFrom=0;unreadSeen=!1;removed=new Set;#e;#t=0;get pager(){
 return this.replies?.pager??this.#e}get withReplies(){return this.#e.windows[0]}get window(){return this.#e.windows[1]}get reachesUnread(){
 let{messages:[e]=[],older:t,loading:i=!0}=this.window??{};return this.unreadFrom>0&&(!!e&&u(e)<=this.unreadFrom||!t&&!i)}get id(){
 return this.timeline.id}get isGroup(){return!this.partner}get partner(){return this.timeline.attributes?.between?.split(
@@ -1934,12 +1934,12 @@ this.isGone(1)&&!!this.withReplies?.older}isGone(e){return e<this.timeline.floor
 return this.isGone(e)||this.removed.has(e)}get others(){return this.partner?[$(this.partner)]:this.members.filter(e=>e.principal!==
 this.account.principal).map(e=>e.name)}has(e){return this.pager.windows.some(t=>t?.messages.some(i=>u(i)===e))}open(e){let{
 unread:t}=this.timeline.mainLine??this.timeline;this.unreadFrom=t?this.timeline.read+1:0,this.unreadSeen=!1,this.#e.open(
-e)}openThread(e,t=0){e!==(this.replies?.root??0)&&(this.replies?.close(),this.replies=e?new uo(this.account,this.id,e):void 0,
+e)}openThread(e,t=0){e!==(this.replies?.root??0)&&(this.replies?.close(),this.replies=e?new ho(this.account,this.id,e):void 0,
 this.replies?.pager.open(t),this.account.changed())}async readMembers(){let e=++this.#t,t={list_participants:{timeline:this.
 id,page_size:1e3}},i=await this.account.device.call(t).catch(()=>{});!i?.list_participants||e!==this.#t||(this.permissions=
 i.list_participants.conversation??{},this.members=(i.list_participants.participants??[]).map(({user:r,role:n})=>({principal:r,
 name:$(r),moderator:n==="PARTICIPANT_ROLE_MODERATOR"})),this.account.changed())}close(){this.openThread(0),this.#e.close(),
-this.quotes.close()}};var Ac=1024,Ec=s=>new Map(Object.entries(s).map(([e,t])=>[$(e),t])),mo=class{constructor(e,t){this.device=e;this.changed=
+this.quotes.close()}};var Ac=1024,Ec=s=>new Map(Object.entries(s).map(([e,t])=>[$(e),t])),fo=class{constructor(e,t){this.device=e;this.changed=
 t}device;changed;online=new Map;typing=[];readers=new Map;#e=new Map;#t="";#i=[];#s=[];#n;show(e){e!==this.#t&&(this.#t=
 e,this.#i.splice(0).forEach(t=>t()),this.typing=[],this.#e.clear(),this.readers.clear(),e&&(this.#i=[this.device.typing(
 e,t=>{this.typing=t.map($),this.changed()},console.warn),this.device.receipts(e,t=>{this.#e=Ec(t),this.changed()},console.
@@ -1948,8 +1948,8 @@ length<=Ac;r||i?.(),this.#s=t,this.#n=this.device.presence(t,n=>{this.online=Ec(
 let i=this.#t,r={timeline:i,read_at_least:String(e),page_size:50},{list_cursors:n}=await this.device.call({list_cursors:r});
 if(!n||i!==this.#t)return;let o=new Set((n.cursors??[]).map(a=>$(a.reader)));o.delete(t),this.readers.set(e,[...o].join(
 ", ")+(n.next_page_token?" and others":"")),this.changed()}get marked(){return[...this.#e.keys()]}addressed(e,t){return e.
-filter(i=>(this.#e.get(i)?.from??0)<=t)}reached(e,t,i){return this.addressed(e,i).filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var fo=class{constructor(e,t,i,r,n){this.principal=e;this.device=t;this.backend=i;this.drafts=r;this.changed=n;this.user=
-$(e),this.live=new mo(t,n),t.status(o=>{let a=o.phase==="online"&&this.status?.phase!=="online";this.status=o,(a||this.current?.
+filter(i=>(this.#e.get(i)?.from??0)<=t)}reached(e,t,i){return this.addressed(e,i).filter(r=>(this.#e.get(r)?.[t]??0)>=i)}};var po=class{constructor(e,t,i,r,n){this.principal=e;this.device=t;this.backend=i;this.drafts=r;this.changed=n;this.user=
+$(e),this.live=new fo(t,n),t.status(o=>{let a=o.phase==="online"&&this.status?.phase!=="online";this.status=o,(a||this.current?.
 members.length===0)&&this.current?.readMembers(),n()}),t.outbox(o=>{this.outbox=o,n()}),t.blocks(o=>{this.blocks=o,n()}),
 t.timelines(o=>this.#d(o.filter(a=>a.id.startsWith("conv/")))),t.totals(({badge:o,mutedMentions:a=0})=>{this.badge=o+a,n()})}principal;device;backend;drafts;changed;user;live;status;outbox=[];blocks=[];badge=0;openId="";questions=new Set;#e=0;#t=new Map;#i=[];#s;#n;#r=new Set;get conversations(){
 return[...this.#t.values()].filter(e=>e.title).sort((e,t)=>+e.dormant-+t.dormant)}get current(){let e=this.#t.get(this.openId);
@@ -1967,11 +1967,11 @@ this.#n?.(),this.#s=void 0,this.#n=void 0,!(!e||this.#t.has(e))&&(this.#n=this.d
 (this.#s=t,this.#d(this.#i))}))}#a(){let e=this.current;this.live.show(e&&!e.timeline.left?e.id:""),!(!e||e.pager.isOpen)&&
 (e.open(this.#e),e.readMembers())}#d(e){this.#i=e,e.some(i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=
 new Map;for(let i of this.#s?[this.#s,...e]:e){if(i.left&&this.#r.delete(i.id)){this.forget(i.id);continue}let r=t.get(i.
-id)??new ho(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};var Ua=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),Lc=[...Ua.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
+id)??new mo(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};var Ua=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),Lc=[...Ua.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
 \u{1F680}\u{1F914}\u{1F62E}\u{1F622}\u{1F621}\u{1F60D}\u{1F605}\u{1F60E}\u{1F91D}\u{1F4A1}\u{1F64C}\u{1F973}\u{1F355}"];
 async function Na({device:s,openId:e},t,i){t.summary?.reactions.some(r=>r.key===i&&r.own)?await s.unreact(e,t.seq,i):await s.
 react(e,t.seq,i)}async function Ic({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.
-seq}/${i}`],limit:20}});return[...new Set(r?.messages?.map(o=>$(o.sender)))].join(", ")+(r?.has_more?" and others":"")}function yt(s,e){let t=document.body.appendChild(Nt(s)),i=g(t,"form");return no(i,r=>e(r).then(()=>t.close())),g(t,".dis\
+seq}/${i}`],limit:20}});return[...new Set(r?.messages?.map(o=>$(o.sender)))].join(", ")+(r?.has_more?" and others":"")}function yt(s,e){let t=document.body.appendChild(Nt(s)),i=g(t,"form");return oo(i,r=>e(r).then(()=>t.close())),g(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Ws(i,()=>r().then(()=>t.close()))}}function qc(s){
 let{form:e,run:t}=yt("picker",async()=>{});re(g(e,".emojis"),Lc.map(i=>b("button",{type:"button","data-emoji":i},i))),Le(
 e,({emoji:i})=>i&&t(()=>s(i))),g(e,"button").focus()}var jc=s=>s.split(/[\s,]+/).filter(Boolean);async function Fc(s,e){
@@ -1989,7 +1989,7 @@ account:s,moderates:e},{principal:t,name:i,moderator:r}){let n=i===s.user,o=n||!
 derator",o&&!n&&"online"].filter(Boolean).join(", "),d={type:"button",class:"plain danger","data-remove":i,"aria-label":"\
 Remove "+i};return b("li",{class:gt({online:o}),"data-key":i},b("span",{},i,a&&b("small",{}," "+a)),!n&&Nc(s,t),e&&!n&&b(
 "button",d,"Remove"))}function Nc({blocks:s},e){let t=s.includes(e)?"Unblock":"Block",i=`${t} ${$(e)}`;return b("button",
-{type:"button",class:"plain","data-block":e,"aria-label":i},t)}var po=class{#e;#t=new Map;constructor(e){this.#e=`chat.draft ${e} `}top(e){return this.#i(e)[0]??{text:""}}push(e,t){this.#s(
+{type:"button",class:"plain","data-block":e,"aria-label":i},t)}var go=class{#e;#t=new Map;constructor(e){this.#e=`chat.draft ${e} `}top(e){return this.#i(e)[0]??{text:""}}push(e,t){this.#s(
 e,[t,...this.#i(e)])}replace(e,t){this.#s(e,[t,...this.#i(e).slice(1)])}get sending(){return this.#n("sending ").flatMap(
 e=>this.#r(e)).sort((e,t)=>e.at-t.at)}keep(e){this.#o(`sending ${e.submission.id}`,[e])}keeps({submission:e}){return this.#r(
 `sending ${e.id}`).length>0}drop({submission:e}){this.#o(`sending ${e.id}`,[])}get isEmpty(){return this.#n("").length===
@@ -1997,14 +1997,14 @@ e=>this.#r(e)).sort((e,t)=>e.at-t.at)}keep(e){this.#o(`sending ${e.submission.id
 t.filter(i=>i.text||i.about))}#n(e){return[...Object.keys(localStorage).filter(i=>i.startsWith(this.#e)).map(i=>i.slice(
 this.#e.length)),...this.#t.keys()].filter(i=>i.startsWith(e))}#r(e){return JSON.parse(this.#t.get(e)??localStorage.getItem(
 this.#e+e)??"[]")}#o(e,t){if(this.#t.delete(e),t.length===0)return localStorage.removeItem(this.#e+e);try{localStorage.setItem(
-this.#e+e,JSON.stringify(t))}catch{this.#t.set(e,JSON.stringify(t))}}};var go="chat.devices",Bc=["laptop","phone","tablet"],Wc=()=>{},Ve=()=>JSON.parse(localStorage.getItem(go)??"[]");function Hc(s){
-Wc=s,addEventListener("storage",e=>(e.key??go)===go&&s()),s()}function Ba(s){localStorage.setItem(go,JSON.stringify(s)),
+this.#e+e,JSON.stringify(t))}catch{this.#t.set(e,JSON.stringify(t))}}};var bo="chat.devices",Bc=["laptop","phone","tablet"],Wc=()=>{},Ve=()=>JSON.parse(localStorage.getItem(bo)??"[]");function Hc(s){
+Wc=s,addEventListener("storage",e=>(e.key??bo)===bo&&s()),s()}function Ba(s){localStorage.setItem(bo,JSON.stringify(s)),
 Wc()}var Gc=()=>`${Bc[Ve().length%Bc.length]}-${crypto.randomUUID().slice(0,8)}`;function Ji(s){let e=Ve(),t=e.findIndex(
 i=>i.device===s.device);Ba(t<0?[...e,s]:e.with(t,s))}var $c=s=>Ba(Ve().filter(e=>e.device!==s)),Vc=(s,e)=>Ba(Ve().map(t=>t.
 device===s?{...t,cut:e}:t)),Wa=s=>Ve().some(e=>e.device===s&&e.cut);var Ha="service-worker.js",Km=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>Ha});async function zc(s){
 await navigator.serviceWorker.register(Km?.createScriptURL(Ha)??Ha);let{pushManager:e}=await navigator.serviceWorker.ready,
 t={userVisibleOnly:!0,applicationServerKey:s};try{return await e.subscribe(t)}catch(i){if(i.name!=="InvalidStateError")throw i;
-return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var bo=class{constructor(e,t){this.device=e;this.
+return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var yo=class{constructor(e,t){this.device=e;this.
 backend=t}device;backend;#e="";get on(){return Ve().some(e=>e.device===this.device&&e.push)}async arePossible(){return"P\
 ushManager"in globalThis&&(this.#e=await this.backend.pushKey()),!!this.#e}async renew(){this.on&&Notification.permission===
 "granted"?await this.backend.subscribe(await zc(this.#e)):this.on&&await this.turnOff()}async turnOn(){if(await Notification.
@@ -2013,13 +2013,13 @@ subscribe(await zc(this.#e)),this.#t(!0)}async turnOff(){!Ve().some(t=>t.push&&t
 serviceWorker.getRegistration())?.pushManager.getSubscription())?.unsubscribe(),this.#t(!1)),await this.backend.subscribe(),
 this.#t(!1)}#t(e){let t=Ve().find(i=>i.device===this.device);t&&Ji({...t,push:e})}};function Kc(s){let e=()=>{let t=new URLSearchParams(
 location.hash.slice(1)),[i,r]=[t.get("device"),t.get("conversation")];!i||!r||(history.replaceState(null,"",location.pathname+
-location.search),s(i,r))};addEventListener("hashchange",e),e()}var Jc=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),Jm=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function yo({
+location.search),s(i,r))};addEventListener("hashchange",e),e()}var Jc=({id:s,seq:e})=>({reply_to:s,reply_seq_id:String(e)}),Jm=/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;function vo({
 id:s,target:e,attributes:{reply_to:t,reply_seq_id:i}}){if(e)return e;let r=i||Jm.test(s)&&t||"";return t&&/^[1-9]\d{0,14}$/.
-test(r)?Number(r):0}function Qc(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes,r=s.target||!i&&yo(s);return e.find(n=>r?
-n.seq===r:n.id===t)}function vo({sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s}\
+test(r)?Number(r):0}function Qc(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes,r=s.target||!i&&vo(s);return e.find(n=>r?
+n.seq===r:n.id===t)}function wo({sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s}\
  (${e})`:s}function Ga({attributes:s}){let e=t=>typeof t=="string"?t:"";try{return JSON.parse(s.attachments??"[]").map(({
 title:i,name:r,url:n,path:o})=>{let a=e(i)||e(r)||e(o).split("/").at(-1)||"unnamed",d=[n,o].map(e).find(l=>/^https?:/.test(
-l));return d?`File: ${a} ${d}`:`File: ${a}`})}catch{return[]}}var Qi=s=>s.text||(Ga(s)[0]??"");var Qm=200,wo=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
+l));return d?`File: ${a} ${d}`:`File: ${a}`})}catch{return[]}}var Qi=s=>s.text||(Ga(s)[0]??"");var Qm=200,ko=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
 stringify([e,[...t].sort()]);if(i===this.#e)return;this.#i?.abort(),[this.#e,this.#t,this.#i]=[i,void 0,new AbortController];
 let{signal:r}=this.#i;e&&setTimeout(async()=>{let n=await this.#n(e,t,r).catch(()=>{});!n||r.aborted||(this.#t=n,this.account.
 changed())},Qm)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:$(t.sender),time:new Date(
@@ -2028,8 +2028,8 @@ account,o=r===n?t.map(d=>({timeline:d})):[{prefix:"conv/"}],a=[];for(let d of o)
 {query:e,...d,type:"text",page_size:50},i);a.push(...l)}return a}async#r(e,t){let{device:i,backend:r}=this.account;try{return await i.
 search(e)}catch(a){if(a.reason!=="UNSUPPORTED"||(this.#s??=await xc(),!this.#s))throw a}let n={"Content-Type":"applicati\
 on/json",Authorization:"Bearer "+await r.token()},o=await fetch(this.#s+"/tidemark.v1.SearchService/Search",{method:"POS\
-T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var $a={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},Va=50,ko=class{constructor(e,t,i){this.root=e;this.account=
-t;this.#e=g(e,".search"),this.#t=new wo(t),this.#e.oninput=t.changed,Le(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
+T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var $a={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},Va=50,xo=class{constructor(e,t,i){this.root=e;this.account=
+t;this.#e=g(e,".search"),this.#t=new ko(t),this.#e.oninput=t.changed,Le(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
 i(n,Number(o??0),Number(a??0)),this.#i=r??this.#i,t.changed()})}root;account;#e;#t;#i="All";#s=0;focus(e){(this.root.querySelector(
 `[data-conversation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#s;re(g(this.root,".folders"),Object.
 keys($a).map(d=>this.#n(d)));let t=this.#e.value.trim(),i=this.account.conversations.filter($a[this.#i]);this.#t.ask(this.
@@ -2038,17 +2038,17 @@ re(g(this.root,".list"),r.slice(0,t?Va:void 0));let n=this.#t.answered?"here and
 length} found ${n}${r.length>Va?`, ${Va} shown`:""}`,a=this.account.status?.listLoaded?"No conversations yet":"Loading t\
 he conversations\u2026";G(g(this.root,".note"),t?o:r.length?"":a)}#n(e){let t={"data-folder":e,"aria-pressed":String(e===
 this.#i)};return b("button",t,e,Yc(this.account.conversations.filter($a[e])))}#r(e){let{pendingNewest:t,newest:i,newestBlocked:r}=e.
-timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Ki(n)?{...lo(n),...o&&La}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
+timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Ki(n)?{...co(n),...o&&La}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
 `${a?.sender}: `:"",l=e.lifetime?"No messages":"No messages yet",c=e.timeline.left?"You are no longer a member":a?d+Qi(a):
 l,{failed:h}=e.timeline,p=e.id===this.account.openId&&"true";return b("li",{"data-key":e.id},b("button",{class:"row","da\
 ta-conversation":e.id,"aria-current":p},...this.#o(e,a),b("span",{class:"flags"},e.lifetime>0&&Nt("timed"),e.timeline.muted&&
 Nt("muted"),e.timeline.pinned&&Nt("pinned")),b("span",{class:"last"},b("span",{class:gt({preview:!0,unsent:h})},h?"Not s\
 ent: open to decide":c),!!e.timeline.unreadMentions&&b("span",{class:"at",role:"img","aria-label":"mentions you"},"@"),Yc(
 [e]))),...Ym(e))}#o(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=b("span",{class:gt({avatar:!0,group:e.
-isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[oo(e.title,r),b("strong",{},e.title),i&&b(
+isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[ao(e.title,r),b("strong",{},e.title),i&&b(
 "span",{class:"unseen"},"online"),t&&b("time",{},Dc(t.time))]}async#a(e,t){let i=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,
 "\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).filter(h=>h.type==="t\
-ext"||h.revision?.redacted).map(lo),l=d.filter(h=>!h.recalled&&i.test(h.text)),c=new Set([...l,...d.filter(h=>h.recalled)].
+ext"||h.revision?.redacted).map(co),l=d.filter(h=>!h.recalled&&i.test(h.text)),c=new Set([...l,...d.filter(h=>h.recalled)].
 map(h=>h.seq));return[...l.map(h=>({c:a,...h,excerpt:Xm(h.text,i)})),...this.#t.hits(a.id).filter(h=>!c.has(h.seq)).map(
 h=>({c:a,...h}))]})),n=new Set(this.account.blocks.map(a=>$(a)));return r.flat().filter(({c:a,seq:d,sender:l})=>!a.isGone(
 d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>b("li",{"data-key":`${a.c.id} ${a.seq}`},b("button",{class:"\
@@ -2065,7 +2065,7 @@ r)??(e.length===0&&Xc(n));return o?o==="all"?_t:ts(e.find(a=>a.name===o)?.princi
 matchAll(za)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var tu=({tags:s},e)=>s.includes(_t)||s.includes(
 ts(e));function iu(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>$(
 i.slice(1)));return s.split(za).flatMap((i,r)=>{if(r%2===0)return[i];let n=Zc(i,t)?.length;return n?[b("span",{class:"me\
-ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Zm=6,xo=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
+ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Zm=6,To=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
 "aria-controls",e.id),t.addEventListener("input",()=>{this.#t=0,this.#i=!1});for(let r of["input","keyup","click","blur"])
 t.addEventListener(r,()=>this.render());e.onmousedown=r=>r.preventDefault(),e.onclick=({target:r})=>this.#r(r.closest("l\
 i")?.dataset.key)}list;input;account;#e=[];#t=0;#i=!1;get#s(){return eu(this.input.value.slice(0,this.input.selectionStart))}take({
@@ -2078,8 +2078,8 @@ this.#e.length&&(this.#t=0),e.hidden=this.#e.length===0,re(e,this.#e.map((i,r)=>
 toLowerCase();if(!e||t===void 0||this.#i||document.activeElement!==this.input)return[];let i=new Set(e.isGroup&&e.mayMentionAll?
 [...e.others,"all"]:e.others),r=n=>+(n.length===t.length);return[...i].filter(n=>n.toLowerCase().startsWith(t)).sort((n,o)=>r(
 o)-r(n))}#r(e){let t=this.#s;if(!e||t===void 0)return;let i=this.input.selectionStart;this.input.setRangeText(e+" ",i-t.
-length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var ef=16,su=4e3,tf=2e3,To=class{constructor(e,t,i,r){this.account=t;this.lines=i;this.onSend=r;this.#e=g(e,".composer"),
-this.#t=g(this.#e,"textarea"),this.#i=g(e,".context"),this.#s=g(e,".refusal"),this.#n=new xo(g(this.#e,".offers"),this.#t,
+length,i,"end"),this.input.dispatchEvent(new Event("input"))}};var ef=16,su=4e3,tf=2e3,_o=class{constructor(e,t,i,r){this.account=t;this.lines=i;this.onSend=r;this.#e=g(e,".composer"),
+this.#t=g(this.#e,"textarea"),this.#i=g(e,".context"),this.#s=g(e,".refusal"),this.#n=new To(g(this.#e,".offers"),this.#t,
 t),g(this.#i,"button").onclick=()=>this.#h(),this.#e.onsubmit=o=>{o.preventDefault(),this.#u()},this.#t.oninput=()=>{this.#l(
 {...this.#o,text:this.#t.value,copied:!1,refusal:""}),t.device.setTyping(t.openId,!!this.#t.value).catch(()=>{})},this.#t.
 onkeydown=o=>{if(this.#n.take(o))return o.preventDefault();o.key==="Escape"&&this.#h(),!(o.key!=="Enter"||o.shiftKey||o.
@@ -2123,12 +2123,12 @@ id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&H(t
 ice",rejected:"Not sent"};function au(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.
 window?.tagged?.count??0,e.filter(c=>c.root).length),o=[...e,...bt(r?s.window:s.withReplies,s.account.user),...s.quotes.
 lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],x=Fa(c.time),F=!p||Fa(p.time)!==x,U=F&&b("li",{class:"day"},
-x);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||vo(p)!==vo(c),{pending:A,recalled:ee}=c,
+x);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||wo(p)!==wo(c),{pending:A,recalled:ee}=c,
 le=i(c),qe=!y||!i(y)||!y.seq,je=A?.state==="queued"||A?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
 own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:A?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
-!s.isGroup})},vo(c)),{reply_to:fe,topic:Ke,forwarded_from:ti}=c.attributes,Q=fe||c.target?Qc(c,o):void 0,vt=!!c.target||
+!s.isGroup})},wo(c)),{reply_to:fe,topic:Ke,forwarded_from:ti}=c.attributes,Q=fe||c.target?Qc(c,o):void 0,vt=!!c.target||
 !!fe&&!(r&&Q?.seq===r);return[U,c===a&&b("li",{class:"unread-from"},"New messages"),b("li",{class:ze,"data-key":c.id,"da\
-ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},oo(c.sender,st),Ke?Qa(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ti&&Qa(
+ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},ao(c.sender,st),Ke?Qa(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ti&&Qa(
 `Forwarded from ${ti}`),...Ga(c).map(Qa),b("span",{class:"text"},...Ja(c.text).flatMap(ii=>iu(ii,c))),b("time",{},!ee&&(c.
 streamed?"still writing \xB7 ":c.edited&&"edited \xB7 "),ja(c.time)),!ee&&lf(s,c,c.id===t)),!ee&&cf(s,c,c.id===t),!r&&af(
 s,c,c.id===t),A?uf(s,A):le&&qe&&!c.root&&!r&&!s.timeline.left&&hf(s,c.seq)),c.seq===r&&b("li",{class:"divider"},du(n))]});
@@ -2158,7 +2158,7 @@ s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMenti
 e&&(c=s.replies?mf(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let h=r.stale&&s.account.status?.phase==="online";c>o&&!h&&i.markMainRead(
 n,c)}function mf({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
 let n=s.messages.find(o=>u(o)>i&&!o.silent&&C(o.sender)!==t.principal&&L(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
-at(-1)):s.timeline.complete}var _o=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
+at(-1)):s.timeline.complete}var Mo=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
 return this.#t||this.element.scrollTop!==this.#e}get nearTop(){let{scrollHeight:e,scrollTop:t,clientHeight:i}=this.element;
 return e+t-i<200}get nearBottom(){return this.element.scrollTop>-200}itemOf(e){return this.element.querySelector(`[data-\
 seq="${e}"]`)}shows(e){let t=e?.getBoundingClientRect(),{top:i,bottom:r}=this.element.getBoundingClientRect();return!!t&&
@@ -2166,7 +2166,7 @@ t.bottom>i+24&&t.top<r-24}rest(){this.#e=this.element.scrollTop,this.#t=!1}toEnd
 let[t,i]=[e.getBoundingClientRect(),this.element.getBoundingClientRect()];this.element.scrollTop+=t.top-i.top-Math.max(0,
 i.height-t.height)/2,this.rest()}change(e,t){this.#t=this.scrolled;let r=(e&&this.atEnd?[]:[...this.element.querySelectorAll(
 ".message")]).findLast(a=>this.shows(a)),n=r?.getBoundingClientRect().top??0;t();let o=r?.isConnected?r.getBoundingClientRect().
-top-n:0;o&&(this.element.scrollTop+=o),this.#e=this.element.scrollTop}};var Mo=class{constructor(e,t,i){this.root=e;this.account=t;this.focusEnd=i;let r=new _o(g(e,".scroll"));this.#e=r,g(e,".\
+top-n:0;o&&(this.element.scrollTop+=o),this.#e=this.element.scrollTop}};var Oo=class{constructor(e,t,i){this.root=e;this.account=t;this.focusEnd=i;let r=new Mo(g(e,".scroll"));this.#e=r,g(e,".\
 older").onclick=()=>t.current?.pager.older(),g(e,".newer").onclick=()=>t.current?.pager.newer(),g(e,".to-newest").onclick=
 ()=>this.jump(0),g(e,".to-unread").onclick=()=>this.jump(t.current.unreadFrom,!0),r.element.onscroll=()=>{t.current&&!this.#n&&
 this.#d(t.current),(r.nearTop||r.nearBottom)&&t.changed()}}root;account;focusEnd;#e;#t=[];#i=!1;#s;#n=!1;jump(e,t=!1){this.#s=
@@ -2183,7 +2183,7 @@ seq),this.#n=!0,e.openThread(L(i),t.seq);let r=t.unread?Gs(e,this.#t):this.#t.fi
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
 lu(e,t.atEnd&&this.#i,i),g(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Gs(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,g(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
-e.pager.loading;let n=this.#t.filter(o=>yo(o)&&i(o.seq)).map(yo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Yi={week:604800,day:86400,hour:3600,minute:60,second:1},ff=[0,30,5*Yi.minute,Yi.hour,Yi.day,Yi.week,4*Yi.week];function Ya(s){
+e.pager.loading;let n=this.#t.filter(o=>vo(o)&&i(o.seq)).map(vo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Yi={week:604800,day:86400,hour:3600,minute:60,second:1},ff=[0,30,5*Yi.minute,Yi.hour,Yi.day,Yi.week,4*Yi.week];function Ya(s){
 let[e,t]=Object.entries(Yi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function cu({account:s,id:e,timeline:{
 timerSeconds:t=0}}){let{form:i}=yt("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...ff,t])].
 sort((n,o)=>n-o);re(g(i,".timers"),r.map(n=>b("label",{class:"choice"},b("input",{type:"radio",name:"seconds",value:n,checked:n===
@@ -2199,15 +2199,15 @@ s.moderates&&(o["Permissions\u2026"]=()=>uu(s));let{form:a,run:d}=yt("options",l
 2").textContent=s.title,g(a,".rename").hidden=!s.moderates,g(a,"input").value=s.title,re(g(a,".choices"),Object.keys(o).
 map(l=>b("button",{type:"button",class:"plain","data-action":l},l))),Le(a,({action:l})=>l&&d(o[l]))}function pf({account:s,
 id:e,timeline:t}){let{form:i}=yt("levels",n=>s.device.setNotificationLevel(e,n("level"))),r=t.notificationLevel??(t.muted?
-"mentions":"everything");g(i,`[value=${r}]`).checked=!0,g(i,":checked").focus()}var Oo=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;g(e,".in-thread .icon").onclick=
+"mentions":"everything");g(i,`[value=${r}]`).checked=!0,g(i,":checked").focus()}var So=class{constructor(e,t,i){this.root=e;let{device:r}=t,n=()=>t.current.replies.root;g(e,".in-thread .icon").onclick=
 ()=>i(0),g(e,".follow").onclick=()=>r.followThread(t.openId,n()),g(e,".unfollow").onclick=()=>r.leaveThread(t.openId,n()),
 g(e,".unread-threads").onclick=()=>i(t.current?.timeline.unreadThreads?.[0]?.root??0)}root;render({replies:e,timeline:t}){
 let{root:i}=this,r=t.collapsedThreads&&!t.left;g(i,".in-thread").hidden=!e,g(i,".follow").hidden=!r||e?.following===!0,g(
 i,".unfollow").hidden=!r||e?.following===!1;let n=t.unreadThreads?.length??0;g(i,".unread-threads").hidden=!!e||n===0,G(
-g(i,".unread-threads"),`New replies in ${n===1?"a thread":`${n} threads`}`)}};var So=class{constructor(e,t){this.root=e;this.account=t;this.#e=new To(e,t,()=>this.#r,()=>this.#i.follow()),this.#i=new Mo(
+g(i,".unread-threads"),`New replies in ${n===1?"a thread":`${n} threads`}`)}};var Po=class{constructor(e,t){this.root=e;this.account=t;this.#e=new _o(e,t,()=>this.#r,()=>this.#i.follow()),this.#i=new Oo(
 e,t,()=>this.#a()),this.#s=g(e,".scroll"),this.#n=g(e,".messages"),g(e,".mute").onclick=()=>t.device.mute(t.openId,!t.current?.
 timeline.muted),g(e,".options").onclick=()=>mu(t.current),g(e,".forget").onclick=()=>t.forget(t.openId),g(e,".delete").onclick=
-()=>t.hide(t.openId),g(e,".blocked button").onclick=()=>t.toggleBlock(t.current.partner),this.#t=new Oo(e,t,i=>this.#l(i)),
+()=>t.hide(t.openId),g(e,".blocked button").onclick=()=>t.toggleBlock(t.current.partner),this.#t=new So(e,t,i=>this.#l(i)),
 g(e,".jump").onclick=()=>this.#c(),this.#n.onpointerover=({target:i})=>this.#h(i.closest(".reactions button")),Le(this.#n,
 i=>i.quoted?this.#d(Number(i.quoted)):this.#f(i.do,i.id,i.emoji)),this.#n.addEventListener("click",({target:i})=>{let r=Number(
 i.dataset.readers);r&&t.live.nameReaders(r,t.user).catch(()=>{})}),this.#s.onkeydown=i=>this.#u(i),this.#s.addEventListener(
@@ -2235,8 +2235,8 @@ Pick":return qc(a=>Na(this.account,o,a));case"Retry":return r.retry(n,t);case"Di
 timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"short",hour:"\
 numeric",minute:"2-digit"})}function bf({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&t.length===0)
 return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live.online.get(d)).length,a=t.length===1?"1 member":`${t.
-length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var yf={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Po=class{constructor(e,t,i){
-this.seat=e;this.showBadge=i;this.#t=new po(e.device);let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=
+length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}var yf={connecting:"Connecting",online:"Online",offline:"Offline",stopped:"Stopped",failed:"Failed"},Ro=class{constructor(e,t,i){
+this.seat=e;this.showBadge=i;this.#t=new go(e.device);let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=
 this.#r("h2").textContent=r;let n=this.#r(".network");n.onchange=()=>Vc(e.device,!n.checked),this.#r(".sign-out").onclick=
 ()=>this.#c(),this.#o(t).catch(o=>G(this.#r(".trouble"),Bs(o)))}seat;showBadge;element=Nt("device");#e;#t;#i;#s=!1;#n=0;followSwitch(){
 this.#r(".notify").ariaPressed=String(!!this.#i?.on);let e=Wa(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||
@@ -2244,12 +2244,12 @@ e===this.#s)&&(this.#s=e,G(this.#r(".trouble"),""),this.#e.account.device.setOnl
 badge??0}changed=()=>{this.showBadge(),this.#n||=requestAnimationFrame(()=>{this.#n=0,this.#l()})};show(e){sessionStorage.
 setItem(this.seat.device,e),this.#e?.thread.open(e,0),this.element.scrollIntoView()}close(){this.element.remove(),sessionStorage.
 removeItem(this.seat.device),this.#t.clear(),this.#e?.account.device.close()}#r(e){return g(this.element,e)}async#o(e){let{
-user:t,device:i}=this.seat;this.seat.credentials||(this.seat.credentials=await io(t,i),Ji(this.seat));let{principal:r,session:n}=this.
+user:t,device:i}=this.seat;this.seat.credentials||(this.seat.credentials=await so(t,i),Ji(this.seat));let{principal:r,session:n}=this.
 seat.credentials,o=new Us(n);this.#s=Wa(i);let a=await Ta({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,
-withoutPushes:!0,dial:e,offline:this.#s,onEvent:h=>this.#d(h)}),d=new fo(r,a,o,this.#t,this.changed),l=new So(this.#r(".\
-thread"),d),c=new ko(this.#r(".side"),d,(...h)=>l.open(...h));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=
+withoutPushes:!0,dial:e,offline:this.#s,onEvent:h=>this.#d(h)}),d=new po(r,a,o,this.#t,this.changed),l=new Po(this.#r(".\
+thread"),d),c=new xo(this.#r(".side"),d,(...h)=>l.open(...h));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=
 ()=>Fc(d,h=>l.open(h,0)),this.#r(".members").onclick=()=>Uc(d.current),this.#r(".back").onclick=()=>{let h=d.openId;d.open(
-""),this.#l(),c.focus(h)},d.open(sessionStorage.getItem(i)??""),this.#a(new bo(i,o)),this.followSwitch()}async#a(e){if(this.#i=
+""),this.#l(),c.focus(h)},d.open(sessionStorage.getItem(i)??""),this.#a(new yo(i,o)),this.followSwitch()}async#a(e){if(this.#i=
 e,!await e.arePossible().catch(()=>!1))return;let[t,i]=[this.#r(".notify"),this.#r(".trouble")],r=n=>G(i,Bs(n));t.hidden=
 !1,t.onclick=()=>{G(i,""),(e.on?e.turnOff():e.turnOn()).catch(r)},await e.renew().catch(r)}#d(e){let t=this.#e?.account;
 if(t?.take(e),e.kind==="history_changed"&&G(this.#r(".trouble"),"The cluster was restored or replaced. This device now f\
@@ -2272,12 +2272,12 @@ device.setOnline(!this.#s)}await e?.device.logout().catch(()=>{}),indexedDB.dele
 $c(r)}};var fu=await kc(),vf=()=>new URLSearchParams(location.search).has("sse")?Ca(fu.map(s=>s.replace(/^ws/,"http"))):Sa(fu),Ie=new Map,
 we=g(document,"#sign-in"),Xa=g(document,"#add"),pu=document.title;function gu(){let e=[...new Map([...Ie.values()].reverse().
 map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${pu}`:pu;document.title!==t&&(document.title=
-t)}function Ro(s){we.hidden=!s&&Ie.size>0,Xa.hidden=!we.hidden,g(we,"#three").hidden=Ie.size>0,g(we,"#cancel").hidden=Ie.
-size===0,we.hidden||g(we,"input").focus()}async function bu(...s){for(let e of s){let t=Gc();Ji({user:e,device:t,credentials:await io(
-e,t)})}we.reset(),Ro(!1)}Xa.onclick=()=>Ro(!0);g(we,"#cancel").onclick=()=>{Ro(!1),Xa.focus()};g(we,"#three").onclick=()=>Ws(
-we,()=>bu("histo","ronin","sydney"));no(we,async s=>{await bu(s("user")),g(we.previousElementSibling,".network").focus()});
+t)}function Do(s){we.hidden=!s&&Ie.size>0,Xa.hidden=!we.hidden,g(we,"#three").hidden=Ie.size>0,g(we,"#cancel").hidden=Ie.
+size===0,we.hidden||g(we,"input").focus()}async function bu(...s){for(let e of s){let t=Gc();Ji({user:e,device:t,credentials:await so(
+e,t)})}we.reset(),Do(!1)}Xa.onclick=()=>Do(!0);g(we,"#cancel").onclick=()=>{Do(!1),Xa.focus()};g(we,"#three").onclick=()=>Ws(
+we,()=>bu("histo","ronin","sydney"));oo(we,async s=>{await bu(s("user")),g(we.previousElementSibling,".network").focus()});
 Hc(()=>{let s=Ve();for(let[e,t]of Ie)s.some(i=>i.device===e)||(t.close(),Ie.delete(e));for(let e of s){if(!Ie.has(e.device)){
-let t=new Po(e,vf(),gu);Ie.set(e.device,t),we.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Ro(!1)});Kc((s,e)=>Ie.
+let t=new Ro(e,vf(),gu);Ie.set(e.device,t),we.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Do(!1)});Kc((s,e)=>Ie.
 get(s)?.show(e));document.addEventListener("visibilitychange",()=>Ie.forEach(s=>s.changed()));addEventListener("storage",
 ()=>Ie.forEach(s=>s.changed()));addEventListener("unhandledrejection",s=>{s.reason instanceof M&&s.reason.reason==="CLOS\
 ED"&&s.preventDefault()});

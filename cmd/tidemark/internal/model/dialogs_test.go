@@ -94,6 +94,13 @@ func (r *room) clearByHide(u user, c dialogChange) {
 	}
 }
 
+// hideByPhone is clearByHide for the current device layer. Its hide ends a reminder even if no floor rises.
+func (r *room) hideByPhone(u user, c dialogChange) {
+	if r.clearByHide(u, c); c.action == hiding {
+		r.changeDialog(u, dialogChange{action: reminding, on: false})
+	}
+}
+
 func (r *room) markRead(u user, seq seqID) {
 	r.changeDialog(u, dialogChange{action: reading, seq: seq})
 }

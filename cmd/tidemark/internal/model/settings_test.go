@@ -103,7 +103,9 @@ func (s *site) act(w *world, r *room, u user, a action) bool {
 	default:
 		s.updateDialog(w, r, u, c)
 	}
-	if byPhone || (byTablet && t.knowsDialogs()) {
+	if byPhone {
+		r.hideByPhone(u, c)
+	} else if byTablet && t.knowsDialogs() {
 		r.clearByHide(u, c)
 	}
 	if r.changeDialog(u, c); isPrivate {
@@ -271,6 +273,7 @@ func changeOffline(w *world) bool {
 		isRepeated := c.root != 0 && slices.ContainsFunc(changes, func(made dialogChange) bool { return made.root == c.root })
 		if possible && !isRepeated && !(r.collapsed && c.action == rewinding) {
 			c = p.change(w, shown.rooms[r.id], c)
+			shown.rooms[r.id].hideByPhone(p.user, c)
 			shown.rooms[r.id].changeDialog(p.user, c)
 			changes = append(changes, c)
 			await(func() error { return p.compareList(shown) })
@@ -288,12 +291,7 @@ func changeOffline(w *world) bool {
 	p.start(w)
 	await(func() error { return p.hasSent(r) })
 	for _, c := range changes {
-		if c.floor > 0 { // this one raises the floor, and ends the reminders before it
-			break
-		}
-		r.clearByHide(p.user, c) // the phone sends a hide before a reminder
-	}
-	for _, c := range changes {
+		r.hideByPhone(p.user, c)
 		r.changeDialog(p.user, c)
 	}
 	return true

@@ -138,6 +138,7 @@ export class Marks {
       t.hiddenAt = t.floor;
       t.hiding = true;
       t.revived = undefined;
+      endReminder(t); // an unsent one would leave after the hide, and outlast it
     }
   }
 
