@@ -12,7 +12,7 @@ func (u *userView) attentions(places []tidemark.MessagePlace, scope *query.Dialo
 	if len(places) == 0 {
 		return nil, nil
 	}
-	blocks, err := u.view.blocks(tidemark.Principal(u.user))
+	blocks, err := u.view.blocks(tidemark.Principal(u.user.User()))
 	answers := make([]tidemark.Attention, len(places))
 	for i := 0; i < len(places) && err == nil; i++ {
 		answers[i], err = u.attention(places[i], scope, blocks)
@@ -27,6 +27,14 @@ func (u *userView) attention(
 	s, allowed, err := u.progressIn(scope, at.Timeline)
 	if !allowed {
 		return tidemark.AttentionDue, err // the answer tells nothing of the timeline
+	}
+	if user := tidemark.ReaderID(s.user); user != u.user { // only the participant's dialog knows the threads
+		marks := s.cursor.Cursor
+		u = &userView{view: v, user: user}
+		if s, err = u.standingIn(at.Timeline); err != nil {
+			return tidemark.AttentionNone, err
+		}
+		s.cursor.Cursor = marks
 	}
 	c, err := v.conversationIn(&s.head)
 	var m tidemark.Message

@@ -20,9 +20,9 @@ type userView struct {
 	unjournaled uint64
 	// blocks is the log index of the last change of the user's blocks.
 	blocks uint64
-	// settings is the number of the user's settings or 0, if knowsSettings.
-	settings      uint64
-	knowsSettings bool
+	// settings is the number of the settings of settingsUser, or 0.
+	settings     uint64
+	settingsUser tidemark.Principal
 	// last is the standing that was read last. Totals and progress mostly ask for the same one.
 	last standing
 }

@@ -9,6 +9,8 @@ import (
 type standing struct {
 	// head begins at the user's first entry. Only its Timeline is set if the timeline was deleted.
 	head tidemark.Head
+	// user has the role and the mute. For a participant's device it is that participant.
+	user tidemark.Principal
 	role tidemark.ParticipantRole
 	// joined goes with a role.
 	joined tidemark.Time
@@ -34,7 +36,13 @@ func (u *userView) standingIn(id tidemark.TimelineID) (s standing, err error) {
 	if err := v.addUserMarks(&s.head, &s.cursor.Cursor); err != nil {
 		return s, err
 	}
-	p, err := v.participantRecord(&s.head, tidemark.Principal(u.user))
+	s.user = tidemark.Principal(u.user)
+	if shares, err := v.sharesMarks(&s.head, u.user); err != nil {
+		return s, err
+	} else if shares {
+		s.user = tidemark.Principal(u.user.User())
+	}
+	p, err := v.participantRecord(&s.head, s.user)
 	s.role = p.Role
 	s.joined = p.JoinedTime
 	p.narrow(&s.head)
@@ -77,22 +85,22 @@ func (u *userView) allows(scope *query.DialogScope, s *standing) (bool, error) {
 	return !limited && err == nil, err
 }
 
-func (u *userView) mute(id tidemark.TimelineID) (muteRecord, error) {
-	if !u.knowsSettings {
-		h, _, err := u.view.head(settingsOf(tidemark.Principal(u.user)))
+func (u *userView) mute(s *standing) (muteRecord, error) {
+	if u.settingsUser != s.user {
+		h, _, err := u.view.head(settingsOf(s.user))
 		if err != nil {
 			return muteRecord{}, err
 		}
 		u.settings = h.Number
-		u.knowsSettings = true
+		u.settingsUser = s.user
 	}
-	return u.view.mute(u.settings, id)
+	return u.view.mute(u.settings, s.head.Timeline)
 }
 
 // dialog counts what a standing does not say.
 func (u *userView) dialog(s *standing) (d tidemark.Dialog, err error) {
 	h, c := &s.head, &s.cursor
-	mute, err := u.mute(h.Timeline)
+	mute, err := u.mute(s)
 	if err != nil {
 		return d, err
 	}

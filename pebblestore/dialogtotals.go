@@ -55,7 +55,7 @@ func (t *tally) update(u *userView, scope *query.DialogScope, number uint64) err
 	if hidden, err := u.isHidden(&s); hidden || err != nil {
 		return err // the user could not open it to end the mark
 	}
-	mute, err := u.mute(s.head.Timeline)
+	mute, err := u.mute(&s)
 	if t.shares == nil {
 		t.shares = make(map[uint64]share)
 	}
@@ -150,7 +150,7 @@ func (u *userView) progress(
 	if err != nil {
 		return p, err
 	}
-	mute, err := u.mute(id)
+	mute, err := u.mute(&s)
 	p = tidemark.Progress{
 		Timeline: id, Listed: s.listed && id.HasDialogs(), Visible: firstVisible(h, c), Last: h.Last, Read: c.Read,
 		Muted: mute.muted, Notify: mute.level(), Unread: share.unread, Mentions: share.mentions,

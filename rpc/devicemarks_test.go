@@ -1,6 +1,7 @@
 package rpc_test
 
 import (
+	"reflect"
 	"testing"
 
 	"tidemark"
@@ -105,5 +106,37 @@ func TestTheDevicesOfAParticipantShareItsMarks(t *testing.T) {
 		say("bob#phone", client.AdvanceSenderCursor())
 		c.wantMarks("bob", shownMarks{10, 10, 2, 0})
 		c.wantMarks("bob#laptop", shownMarks{3, 10, 2, 0})
+	})
+}
+
+func TestGetUnreadGivesADeviceTheStandingOfItsParticipant(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := startMessenger(t)
+		c.join("conv/1", "ann", "eve")
+		c.say("conv/1", "ann", "before the join")
+		c.join("conv/1", "bob")
+		c.say("conv/1", "ann", "muted")
+		c.say("conv/1", "eve", "blocked")
+		reply := map[string]string{tidemark.TagsAttribute: tidemark.ThreadTag(2) + "\n" + tidemark.MentionTag("bob")}
+		must(c.admin.Append(within(t), client.Draft{Timeline: "conv/1", Sender: "ann", Attributes: reply}))(t)
+		must(c.admin.UpdateDialogs(within(t), "bob", tidemark.DialogUpdate{Timeline: "conv/1", Muted: new(true)}))(t)
+		must(c.admin.UpdateBlocks(within(t), "bob", tidemark.BlockChange{Block: []tidemark.Principal{"eve"}}))(t)
+		must(c.admin.Ack(within(t), "bob#phone", client.AckItem{Timeline: "conv/1", Delivered: 3}))(t)
+		ask := func(user tidemark.Principal) tidemark.UserUnread {
+			q := tidemark.UnreadQuery{User: user, Timelines: []tidemark.TimelineID{"conv/1"}}
+			for seq := range tidemark.SeqID(4) {
+				q.Messages = append(q.Messages, tidemark.MessagePlace{Timeline: "conv/1", SeqID: seq + 1})
+			}
+			answer := must(c.admin.GetUnread(within(t), []tidemark.UnreadQuery{q}))(t)[0]
+			answer.User = ""
+			return answer
+		}
+		if got, want := ask("bob#phone"), ask("bob"); !reflect.DeepEqual(got, want) || !want.Timelines[0].Muted {
+			t.Errorf("the phone has %+v, and its user %+v", got, want)
+		}
+		c.dismiss("conv/1", "bob")
+		if got := ask("bob#phone").Timelines[0]; !got.Outsider {
+			t.Errorf("after the removal the phone has %+v", got)
+		}
 	})
 }
