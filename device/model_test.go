@@ -351,9 +351,10 @@ func TestModel(t *testing.T) {
 
 // These seeds have a removal before the inbox's first subscription, a receipt that is older than a MarkUnread, a
 // conversation with collapsed threads that is deleted and created again, and a rejoin that the inbox skips. The
-// last four have a backlog beside timers that are due only on the device, or beside an unsent mark.
+// next six have a backlog beside timers that are due only on the device, or beside an unsent mark. The last one
+// reconnects between the verify and the count that follow a restore.
 func TestRareScripts(t *testing.T) {
-	for _, seed := range []int{1740, 3071, 1000273, 174, 427, 2620, 2140, 2602} {
+	for _, seed := range []int{1740, 3071, 1000273, 174, 427, 2620, 2140, 2602, 2860, 3304, 4439} {
 		if _, broken := randomScript(seed, false); broken != "" {
 			t.Errorf("seed %d: %s", seed, broken)
 		}

@@ -78,6 +78,8 @@ type judging struct {
 	began map[string]beginning
 	// backlogs has the dialogs of that moment, whatever the user has marked since.
 	backlogs map[string]*pb.Dialog
+	// restored has the timelines that have had no count since a restore, with their dialogs' versions during the doubt.
+	restored map[string]uint64
 	// lasting has the ids of the messages for which the app itself has turned the timer off.
 	lasting []string
 	// afterStep is nil, or a further check of each step.
@@ -120,7 +122,9 @@ func (w *world) noteBeginning() {
 	dialogs := w.cluster.dialogs()
 	w.backlogs = maps.Clone(dialogs)
 	for id, l := range w.cluster.logs {
+		version, restored := w.restored[id]
 		switch t := w.ledger.Timelines[id]; {
+		case restored && version == l.cursors[me].version: // its dialog came during the doubt, and no sync repeats it
 		case t != nil && t.Threads.Partial: // a wrong clock may have taken replies from the count
 		case t != nil && t.Stale && t.HasUnsentMarks(): // nobody can count until the cluster has those
 		case dialogs[id] != nil || l.removed && t != nil && t.Dialog.Exists:
@@ -133,8 +137,21 @@ func (w *world) forgetChanged() {
 	maps.DeleteFunc(w.began, func(id string, b beginning) bool { return b.stamp != w.cluster.stampOf(id) })
 }
 
+func (w *world) noteRestored() {
+	restored := map[string]uint64{}
+	for id, t := range w.ledger.Timelines {
+		if t.Doubt == record.Restored {
+			restored[id] = w.cluster.stampOf(id).version
+		} else if version, was := w.restored[id]; was && t.Stale {
+			restored[id] = version
+		}
+	}
+	w.restored = restored
+}
+
 func (w *world) judge(m *moment) {
 	w.forgetChanged()
+	w.noteRestored()
 	for _, check := range invariants {
 		check(w, m)
 	}
@@ -189,10 +206,10 @@ func (w *world) checkCountJumps(m *moment) {
 			continue
 		}
 		// Without the messages between the marks, the main line keeps its count while the replies take the dialog's.
-		mainWaits := t.CollapsedThreads && t.Stale &&
-			!t.Knows(record.Span(max(began.ReadSeqId+1, t.First()), t.Read)) &&
+		between := record.Span(max(min(began.ReadSeqId, t.Read)+1, t.First()), max(began.ReadSeqId, t.Read))
+		mainWaits := t.CollapsedThreads && t.Stale && !t.Knows(between) &&
 			after.Unread-after.UnreadReplies == before.Unread-before.UnreadReplies
-		var least, recalled uint64
+		var least, uncounted uint64
 		for _, e := range l.visible() {
 			switch {
 			case e.SeqId > began.LastSeqId, mainWaits && l.isMain(e):
@@ -201,11 +218,18 @@ func (w *world) checkCountJumps(m *moment) {
 			case e.SeqId >= max(t.Read+1, t.First()) && l.isUnread(e):
 				least++
 			case e.SeqId > began.ReadSeqId && e.SeqId <= t.Read && e.GetRevision().GetRedacted():
-				recalled++ // the device takes it from the cluster's count, until it hears of the recall
+				uncounted++ // the device takes it from the cluster's count, until it hears of the recall
+			case e.SeqId > began.ReadSeqId && e.SeqId <= t.Read && t.Stale && l.wasCollapsed(e) && w.ledger.Counts(e):
+				uncounted++ // nothing tells the device that the cluster's count lacks this reply
 			}
 		}
-		w.require(after.Unread+recalled >= least, "count creeps: %s, of %d", describeTimeline(t.Timeline), least)
+		w.require(after.Unread+uncounted >= least, "count creeps: %s, of %d", describeTimeline(t.Timeline), least)
 	}
+}
+
+// wasCollapsed reports whether a reply counts for nobody, because threads were collapsed when it was written.
+func (l *modelLog) wasCollapsed(e *pb.Message) bool {
+	return !l.collapsed && e.ThreadSeqId != 0 && e.SeqId <= l.settled
 }
 
 // dismisses reports whether the user has read a reply or left its thread, and the cluster has yet to learn that.
