@@ -319,6 +319,20 @@ var recallStories = map[string]func(*world){
 		})
 		w.storeLacks("text-m1")
 	},
+	"a-recall-overtakes-its-message-before-a-removal": func(w *world) {
+		w.left(func() {
+			w.write(group, "bob", 12)
+			w.revise(group, 8, "") // the entries 7 and 14 need a pull: their digests do not fit those of the inbox
+			for len(w.news) > 0 {
+				w.deliver(0)
+			}
+			w.syncLimit = 1
+			w.until(func() bool { return w.ledger.Timelines[group].Complete == 13 })
+			w.dismiss(group, tidemark.EventRemoved)
+		})
+		w.has(group, "[1-13]", "left")
+		w.storeLacks("text-m8")
+	},
 	"a-recall-after-a-removal-and-a-restore": func(w *world) {
 		w.left(func() { w.dismiss(group, tidemark.EventRemoved) })
 		w.restore(w.cluster)

@@ -25,6 +25,8 @@ const (
 type hole struct {
 	// parked are messages above Complete.
 	parked map[uint64]parkedMessage
+	// recalls are the redactions that the inbox has brought of messages above Complete, by the SeqIds of the messages.
+	recalls map[uint64]*pb.Message
 	// holeSince is when the hole opened, or zero. lastPush is when a message was last parked.
 	holeSince, lastPush time.Time
 	// revised are messages that were revised while a pull was under way, which may bring their old content. It is
@@ -40,7 +42,7 @@ type parkedMessage struct {
 
 func (s *Stream) holeOf(t *ledger.Timeline) *hole {
 	if s.holes[t] == nil {
-		s.holes[t] = &hole{}
+		s.holes[t] = &hole{recalls: map[uint64]*pb.Message{}}
 	}
 	return s.holes[t]
 }
@@ -64,12 +66,13 @@ func (s *Stream) EndPull(t *ledger.Timeline) {
 // Parked returns the number of messages that wait above holes.
 func (s *Stream) Parked() int { return s.parked }
 
-// Unpark forgets the parked messages up to a SeqId.
+// Unpark forgets the parked messages up to a SeqId, and the recalls that wait for such messages.
 func (s *Stream) Unpark(t *ledger.Timeline, upTo uint64) {
 	h := s.holeOf(t)
 	s.parked -= len(h.parked)
 	maps.DeleteFunc(h.parked, func(seq uint64, _ parkedMessage) bool { return seq <= upTo })
 	s.parked += len(h.parked)
+	maps.DeleteFunc(h.recalls, func(seq uint64, _ *pb.Message) bool { return seq <= upTo })
 }
 
 // nextParked returns the first parked message that the stream can go on with.

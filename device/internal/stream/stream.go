@@ -148,6 +148,9 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 		t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
 	}
 	s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: record.WithoutGap(m.Message)})
+	if recall := s.holeOf(t).recalls[m.GetSeqId()]; recall != nil && !m.GetRevision().GetRedacted() {
+		s.revise(t, recall)
+	}
 }
 
 // takeEffect changes what an entry is about, and reports whether the app gets the entry as a message.
@@ -219,9 +222,19 @@ func (s *Stream) derive(entry *pb.Message) {
 	case !redacts:
 	case t.Doubt == record.Restored && !t.Left: // the SeqId may be another message's; a verify and a pull tell
 		t.MayMissRecalls(t.Complete + 1)
-	case (t.Complete < m.GetSeqId() || t.Doubt == record.Restored) &&
-		!s.ledger.Shown(t, m.GetRevises().GetSeqId()).GetRevision().GetRedacted():
-		s.revise(t, m) // after a removal no pull closes the hole before a redaction, so it does not wait for one
+	case t.Complete < m.GetSeqId() || t.Doubt == record.Restored:
+		s.recallEarly(t, m)
+	}
+}
+
+// recallEarly applies a redaction before its turn, because after a removal no pull closes the hole before it.
+func (s *Stream) recallEarly(t *ledger.Timeline, entry *pb.Message) {
+	target := entry.GetRevises().GetSeqId()
+	if target > t.Complete { // the message may be parked or in flight, with its content
+		s.holeOf(t).recalls[target] = entry
+	}
+	if !s.ledger.Shown(t, target).GetRevision().GetRedacted() {
+		s.revise(t, entry)
 	}
 }
 

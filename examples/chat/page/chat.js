@@ -1234,11 +1234,13 @@ this.ledger.now,Rs(this.ledger,t.message),!(r?!r.derived:this.#t>=Kh)&&(i.parked
 let i=this.#e.get(e)?.parked;if(!i)return;let r=e.complete+1;i.has(r)||(r=Math.min(...[...i.keys()].filter(o=>t(i.get(o).
 message))));let n=i.get(r);if(!(!n||this.hold(e,n.message)))return i.delete(r),this.#t--,n}settle(e){if(e.announced<=e.complete&&
 (e.brought=0),e.announced<=e.complete&&!this.#e.has(e))return;let t=this.#n(e);e.announced<=e.complete?t.since=mt:t.since===
-mt&&(t.since=t.lastPush=this.ledger.now)}noteRevised(e,t){this.#i.get(e)?.add(t)}wasRevised(e,t){return!!this.#i.get(e)?.
-has(t)}beginPull(e){this.#i.set(e,new Set)}endPull(e){this.#i.delete(e)}unpark(e,t=1/0){let i=this.#e.get(e)?.parked;for(let r of i?.
-keys()??[])r<=t&&i.delete(r)&&this.#t--}missing(e){let t=Et(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#n(e).parked].
-sort(([o],[a])=>o-a))n||(t=O(t,f(i,r-1)),i=r+1);return O(t,f(i,e.announced)).slice(0,Yh)}pullAt(e){let{quiet:t,age:i}=e.
-priority===k.OnScreen?Jh:Qh,{lastPush:r,since:n}=this.#n(e);return e.wanted.length>0||e.allowance?mt:Math.min(r+t,n+i)}};var Ln=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
+mt&&(t.since=t.lastPush=this.ledger.now)}keepRecall(e,t){let i=u(t.revises);i>e.complete&&(this.#n(e).recalls??=new Map).
+set(i,t)}recallOf(e,t){return this.#e.get(e)?.recalls?.get(t)}noteRevised(e,t){this.#i.get(e)?.add(t)}wasRevised(e,t){return!!this.#i.
+get(e)?.has(t)}beginPull(e){this.#i.set(e,new Set)}endPull(e){this.#i.delete(e)}unpark(e,t=1/0){let{parked:i,recalls:r}=this.#e.
+get(e)??{};for(let n of r?.keys()??[])n<=t&&r.delete(n);for(let n of i?.keys()??[])n<=t&&i.delete(n)&&this.#t--}missing(e){
+let t=Et(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#n(e).parked].sort(([o],[a])=>o-a))n||(t=O(t,f(i,r-1)),i=r+1);
+return O(t,f(i,e.announced)).slice(0,Yh)}pullAt(e){let{quiet:t,age:i}=e.priority===k.OnScreen?Jh:Qh,{lastPush:r,since:n}=this.#n(
+e);return e.wanted.length>0||e.allowance?mt:Math.min(r+t,n+i)}};var Ln=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,ws),e.overtaken=!0}readmit(e){this.beginTurn(e),e.left&&e.
 doubt===T.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
 void 0,e.views=gs(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.
@@ -1294,14 +1296,15 @@ e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(e.id)&&this.
 this.ledger,e,t),await this.index.noteTags(e,t),await this.outbox.echo(e,t),!await this.takeEffect(e,t))return;await this.
 restore.recallAgain(e,t);let n=this.ledger.timelines.get(t.source?.timeline??"");n?.listed&&!n.subscribed&&this.link.resync(),
 !t.silent&&!ct(e,t)&&(e.activityMillis=Math.max(e.activityMillis,D(t.server_time))),this.ledger.emit({kind:"arrived",timeline:e.
-id,new:ki(t)})}async takeEffect(e,t){if(this.ledger.refersToConversation(t))await this.#s(t);else if(xi(t))await this.revisions.
-revise(e,t);else if(this.ledger.isParticipation(t))await this.#n(t);else return t.revises?.redacted&&await this.revisions.
-redactCopies(e,t),!0;return!1}async#s(e){let{source:t={}}=e,i=this.ledger.change(t.timeline),r=!!e.revises?.redacted,n=Math.
-max(1,u(t))-1;if(t.gone){if(!i||u(t)<i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;i??=await this.ledger.
-create(t.timeline,n),i.left&&!r&&this.resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.raiseFloor(i,
-m(this.link.ahead.get(i.id)?.floor_seq_id));let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(i,
-a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ge(i,i.complete+1);
-i.complete>=u(a)&&!d||(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.revisions.revise(i,a)}async raiseFloor(e,t){
+id,new:ki(t)});let o=this.holes.recallOf(e,u(t));o&&!t.revision?.redacted&&await this.revisions.revise(e,o)}async takeEffect(e,t){
+if(this.ledger.refersToConversation(t))await this.#s(t);else if(xi(t))await this.revisions.revise(e,t);else if(this.ledger.
+isParticipation(t))await this.#n(t);else return t.revises?.redacted&&await this.revisions.redactCopies(e,t),!0;return!1}async#s(e){
+let{source:t={}}=e,i=this.ledger.change(t.timeline),r=!!e.revises?.redacted,n=Math.max(1,u(t))-1;if(t.gone){if(!i||u(t)<
+i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;i??=await this.ledger.create(t.timeline,n),i.left&&!r&&this.
+resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.raiseFloor(i,m(this.link.ahead.get(i.id)?.floor_seq_id));
+let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(i,a),u(a)>i.complete&&!a.revises&&i.brought++,
+!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ge(i,i.complete+1);i.complete>=u(a)&&!d||(this.holes.keepRecall(
+i,a),(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.revisions.revise(i,a))}async raiseFloor(e,t){
 if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit({kind:"trimmed",timeline:e.id,from:e.floor,
 to:t});let i=f(1,t-1);this.ledger.drop(e,i),He(e,r=>_(r.gaps,i)),e.floor=t,e.wanted=_(e.wanted,i),e.uncounted=e.overtaken=
 !0,e.complete<i.last&&(e.id===this.ledger.inbox&&!e.fromNow&&this.link.setMissed(!0),e.complete=i.last,e.announced=Math.

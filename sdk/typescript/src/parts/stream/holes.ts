@@ -26,6 +26,8 @@ export interface Parked {
 
 interface Hole {
   parked: Map<number, Parked>;
+  /** The redactions that the inbox has brought of messages above complete, by the SeqIds of the messages. */
+  recalls?: Map<number, Message>;
   /** When the hole opened, and when a message was last parked, or longAgo. */
   since: number;
   lastPush: number;
@@ -120,6 +122,16 @@ export class Holes {
     else if (hole.since === longAgo) hole.since = hole.lastPush = this.ledger.now;
   }
 
+  /** Keeps a redaction for a message above complete, which may be parked or in flight with its content. */
+  keepRecall(t: Tracked, entry: Message): void {
+    const target = seqOf(entry.revises);
+    if (target > t.complete) (this.#of(t).recalls ??= new Map()).set(target, entry);
+  }
+
+  recallOf(t: Tracked, seq: number): Message | undefined {
+    return this.#holes.get(t)?.recalls?.get(seq);
+  }
+
   noteRevised(t: Tracked, seq: number): void {
     this.#revised.get(t)?.add(seq);
   }
@@ -138,9 +150,12 @@ export class Holes {
     this.#revised.delete(t);
   }
 
-  /** Forgets the parked messages up to a SeqId. */
+  /** Forgets the parked messages up to a SeqId, and the recalls that wait for such messages. */
   unpark(t: Tracked, upTo = Infinity): void {
-    const parked = this.#holes.get(t)?.parked;
+    const { parked, recalls } = this.#holes.get(t) ?? {};
+    for (const seq of recalls?.keys() ?? []) {
+      if (seq <= upTo) recalls!.delete(seq);
+    }
     for (const seq of parked?.keys() ?? []) {
       if (seq <= upTo && parked!.delete(seq)) this.#parked--;
     }

@@ -143,6 +143,8 @@ export class Stream {
     if (source?.listed && !source.subscribed) this.link.resync();
     if (!m.silent && !isCollapsed(t, m)) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
     this.ledger.emit({ kind: "arrived", timeline: t.id, new: withoutGap(m) });
+    const recall = this.holes.recallOf(t, seqOf(m));
+    if (recall && !m.revision?.redacted) await this.revisions.revise(t, recall);
   }
 
   /** Changes what an entry is about, and reports whether the app gets the entry as a message. */
@@ -192,6 +194,7 @@ export class Stream {
     if (restored && !t.left) return mayMissRecalls(t, t.complete + 1);
     // After a removal no pull closes the hole before a redaction, so it does not wait for one.
     if (t.complete >= seqOf(message) && !restored) return;
+    this.holes.keepRecall(t, message);
     if (!(await this.ledger.shown(t, seqOf(entry.revises)))?.revision?.redacted) {
       await this.revisions.revise(t, message);
     }
