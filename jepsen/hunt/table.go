@@ -73,7 +73,7 @@ var Searches = []Search{
 		Adjust: hasty,
 	},
 	{
-		Bug: planted.AppliedOutsideBatch, Mix: []string{"power"}, Checkers: lost, Duration: 12 * time.Second,
+		Bug: planted.AppliedOutsideBatch, Mix: []string{"power-all"}, Checkers: lost, Duration: 20 * time.Second,
 		Adjust: flushing,
 	},
 	{
@@ -94,9 +94,9 @@ var Searches = []Search{
 		Duration: 15 * time.Second,
 	},
 	{
-		// Over slow links a leader hears late that its successor was elected.
-		Bug: planted.OldAnswer, Mix: []string{"slow", "transfer"}, Checkers: []string{"stale-read"},
-		Duration: 20 * time.Second, Adjust: hasty,
+		// A leader that was paused takes its data for current, until it hears that its successor was elected.
+		Bug: planted.OldAnswer, Mix: []string{"pause-leader"}, Checkers: []string{"stale-read", "staleness-bound"},
+		Duration: 20 * time.Second, Adjust: impatientReaders,
 	},
 	{
 		Bug: planted.CommitOfOtherTerm, Mix: []string{"cut-leader"}, Checkers: lost, Duration: 30 * time.Second,
@@ -226,7 +226,7 @@ var Searches = []Search{
 		Adjust: appendsOnly,
 	},
 	{
-		Bug: planted.AppliedOutsideBatch, Mix: []string{"kill"}, Checkers: lost, Duration: 12 * time.Second,
+		Bug: planted.AppliedOutsideBatch, Mix: []string{"kill-all"}, Checkers: lost, Duration: 20 * time.Second,
 		Adjust: flushing,
 	},
 	{
@@ -317,10 +317,13 @@ func withArchive(o *run.Options) {
 	o.Rate = 50
 }
 
+// impatientReaders give up soon, so that they also begin reads at a node late in its pause.
+func impatientReaders(o *run.Options) { o.Workloads, o.Patience = []string{"stream", "read"}, time.Second }
+
 // flushing has nodes flush their stores all the time, since each snapshot begins with that. A flush
 // takes milliseconds: with one in five seconds, hardly any crash comes in the middle of one.
 func flushing(o *run.Options) {
-	hasty(o)
+	o.Calm, o.Hold = time.Second, 200*time.Millisecond
 	o.Args = append(slices.Clone(o.Args), "--snapshot-interval=20ms")
 }
 
