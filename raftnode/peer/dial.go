@@ -16,6 +16,10 @@ import (
 func (m *Mux) Dial(ctx context.Context, kind Kind, id, address string) (net.Conn, error) {
 	address = m.cfg.Locate(id, address)
 	conn, err := m.DialAt(ctx, kind, id, address)
+	if errors.Is(err, errOvertaken) {
+		// Raft asks for a vote only once, so a candidate would wait for seconds.
+		conn, err = m.DialAt(ctx, kind, id, address)
+	}
 	if ended := ctx.Err(); m.ctx.Err() == nil && !errors.Is(ended, context.Canceled) && !errors.Is(err, errOvertaken) {
 		m.cfg.OnDialed(id, address, err)
 	}

@@ -167,12 +167,13 @@ func TestOvertakenConnection(t *testing.T) {
 		c.Age = func() (uint64, uint64) { return ages.Add(1) - 1, 7 }
 	})
 	drain(t, n2.StreamLayer())
-	if _, err := n1.Dial(testContext(t), KindRaft, "n2", n2.Advertise()); !errors.Is(err, errOvertaken) {
+	if _, err := n1.DialAt(testContext(t), KindRaft, "n2", n2.Advertise()); !errors.Is(err, errOvertaken) {
 		t.Fatalf("dial: %v, want %v", err, errOvertaken)
 	}
 	if r, told := n1.refusal(Refusal.OwnDataRolledBack); told {
 		t.Errorf("the node was told that its data was rolled back: %+v", r)
 	}
+	ages.Store(3)
 	conn, err := n1.Dial(testContext(t), KindRaft, "n2", n2.Advertise())
 	if err != nil {
 		t.Fatal(err)
