@@ -250,12 +250,14 @@ func (n *node) sync(f fs.FileHandle) syscall.Errno {
 	n.ino.mu.Unlock()
 	d.totals.add(Counts{Syncs: 1})
 
-	d.names.Lock()
-	defer d.names.Unlock()
+	dir := n.ino
 	if d.options.OneJournal {
-		d.syncNames(d.root)
-	} else if n.ino.isDir() {
-		d.syncNames(n.ino)
+		dir = d.root
+	}
+	if dir.isDir() { // the sync of a file must not wait for another's unlink in the backing directory
+		d.names.Lock()
+		defer d.names.Unlock()
+		d.syncNames(dir)
 	}
 	return 0
 }
