@@ -318,7 +318,9 @@ func withArchive(o *run.Options) {
 }
 
 // impatientReaders give up soon, so that they also begin reads at a node late in its pause.
-func impatientReaders(o *run.Options) { o.Workloads, o.Patience = []string{"stream", "read"}, time.Second }
+func impatientReaders(o *run.Options) {
+	o.Workloads, o.Patience = []string{"stream", "read"}, time.Second
+}
 
 // flushing has nodes flush their stores all the time, since each snapshot begins with that. A flush
 // takes milliseconds: with one in five seconds, hardly any crash comes in the middle of one.
