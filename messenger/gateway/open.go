@@ -133,11 +133,13 @@ func (s *session) open(asked *pb.Open, o *opening, marks *readCall, answer *pb.G
 	return err
 }
 
+// marksOf returns the cursors of a page as receipts. Their log index lets them replace the older receipts that a device
+// has from an earlier open.
 func marksOf(page *pb.ListCursorsResponse) (marks []*pb.Receipt) {
 	for _, c := range page.GetCursors() {
 		marks = append(marks, &pb.Receipt{
 			Reader: c.GetReader(), DeliveredSeqId: c.GetDeliveredSeqId(), ReadSeqId: c.GetReadSeqId(),
-			FloorSeqId: c.GetFloorSeqId(), FromSeqId: c.GetFromSeqId(),
+			FloorSeqId: c.GetFloorSeqId(), FromSeqId: c.GetFromSeqId(), LogIndex: page.GetAppliedIndex(),
 		})
 	}
 	return marks

@@ -112,7 +112,6 @@ func (s *session) refresh(sub *subscription) error {
 	defer g.mu.Unlock()
 	for _, mark := range marksOf(page) {
 		mark.Timeline = o.timeline
-		mark.LogIndex = page.GetAppliedIndex()
 		if tidemark.UserOf(mark.GetReader()) != s.user { // the user's own come with its dialogs
 			keepNewer(o.byReader, mark)
 		}

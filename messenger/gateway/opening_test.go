@@ -81,6 +81,25 @@ func TestAMarkBetweenTheReadOfAnOpenAndItsAnswerIsTold(t *testing.T) {
 	}
 }
 
+func TestTheMarksOfASecondOpenAreNewerThanTheReceiptsBeforeIt(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		w := quietRoom(t, 1)
+		ann := w.greeted(w.site, "ann")
+		ann.ask(openFrame)
+		w.bobReads()
+		receipts := ann.next().GetReceipts().GetReceipts()
+		for len(receipts) == 0 {
+			receipts = ann.next().GetReceipts().GetReceipts()
+		}
+		w.append("conv/1", 1, 1)
+		must.Get(w.sdk.Ack(within(t), "bob", client.AckItem{Timeline: "conv/1", Read: 2}))
+		mark := ann.ask(openFrame).GetOpened().GetMarks()[1]
+		if mark.GetReadSeqId() != 2 || mark.GetLogIndex() <= receipts[0].GetLogIndex() {
+			t.Errorf("the open has %v after the receipt %v", mark, receipts[0])
+		}
+	})
+}
+
 func TestAnOwnMarkRightAfterTheHelloIsTold(t *testing.T) {
 	bubble.Run(t, func(t *testing.T) {
 		w := newWorld(t, 1, settlesSoon)

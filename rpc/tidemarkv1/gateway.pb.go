@@ -690,8 +690,8 @@ func (x *Open) GetClose() []string {
 // Opened is the answer to an Open. It has the conversation's current cursors, or counts in place of them.
 type Opened struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// marks holds up to 400 cursors that the user may see, without `timeline` and log_index. It is empty if
-	// receipt_counts is present, if the conversation does not exist yet, or if the open was refused.
+	// marks holds up to 400 cursors that the user may see, without `timeline`. It is empty if receipt_counts is
+	// present, if the conversation does not exist yet, or if the open was refused.
 	Marks []*Receipt `protobuf:"bytes,1,rep,name=marks,proto3" json:"marks,omitempty"`
 	// next_page_token is the page_token with which list_cursors returns the remaining cursors. It is empty if there are
 	// no more.

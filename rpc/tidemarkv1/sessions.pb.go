@@ -1450,7 +1450,8 @@ type Receipt struct {
 	// cursor has no floor.
 	FloorSeqId uint64 `protobuf:"varint,5,opt,name=floor_seq_id,json=floorSeqId,proto3" json:"floor_seq_id,omitempty"`
 	// log_index is the log index of the acknowledgement. Of two receipts for the same cursor, the one with the higher
-	// index is the newer. The field is 0 in `Opened.marks`.
+	// index is the newer. In a receipt that a gateway has built from a stored cursor, it is the index as of which the
+	// gateway has read the cursor.
 	LogIndex uint64 `protobuf:"varint,6,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	// by_reader is true if the reader's own user has sent the acknowledgement. It is false if another caller has sent it
 	// on the user's behalf, and in a receipt that a gateway has built from a stored cursor.

@@ -1663,8 +1663,8 @@ export interface CountTagsResponse {
 /** Opened is the answer to an Open. It has the conversation's current cursors, or counts in place of them. */
 export interface Opened {
   /**
-   * marks holds up to 400 cursors that the user may see, without `timeline` and log_index. It is empty if
-   * receipt_counts is present, if the conversation does not exist yet, or if the open was refused.
+   * marks holds up to 400 cursors that the user may see, without `timeline`. It is empty if receipt_counts is
+   * present, if the conversation does not exist yet, or if the open was refused.
    */
   marks?: Receipt[];
   /**
@@ -1800,7 +1800,8 @@ export interface Receipt {
   floor_seq_id?: string;
   /**
    * log_index is the log index of the acknowledgement. Of two receipts for the same cursor, the one with the higher
-   * index is the newer. The field is 0 in `Opened.marks`.
+   * index is the newer. In a receipt that a gateway has built from a stored cursor, it is the index as of which the
+   * gateway has read the cursor.
    */
   log_index?: string;
   /**
