@@ -66,6 +66,17 @@ var unverifiedStories = map[string]func(*world){
 		w.holds("- typo", "mended"+asksUser, "lost"+asksUser)
 		w.has(group, "[]", "left")
 	},
+	"a-trimmed-inbox-vouches-for-no-message": func(w *world) {
+		backup := w.withBob("hello")
+		w.act(Append, "lost", 0)
+		w.write("conv/b", "bob", 1)
+		w.settle()
+		w.restore(backup)
+		w.write("conv/b", "bob", 5)
+		w.cluster.logs[myInbox].first = w.ledger.Timelines[myInbox].Complete + 2
+		w.dismiss(group, tidemark.EventRemoved)
+		w.holds("hello", "hello"+asksUser, "lost"+asksUser)
+	},
 	"a-deletion-follows-a-restore": func(w *world) {
 		backup := w.withBob("hello")
 		w.act(Append, "lost", 0)

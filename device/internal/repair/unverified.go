@@ -12,19 +12,17 @@ import (
 // the restored cluster has what happened before the last inbox entry that it has kept.
 
 // doubtByInbox takes the first answer about the inbox after a restore. The cluster has the entries up to equal for
-// certain, and those up to kept as far as a trim lets the device tell. lost says that it lacks later ones.
-func (r *Repairer) doubtByInbox(inbox *ledger.Timeline, equal, kept uint64, lost bool) {
-	after := record.MillisOf(r.ledger.Get(inbox, kept).GetServerTime())
-	if after == 0 && lost {
-		after = 1
-	}
+// certain, and those up to kept as far as a trim lets the device tell.
+func (r *Repairer) doubtByInbox(inbox *ledger.Timeline, equal, kept uint64) {
+	// A trim may have taken other entries than the device has, so only a compared one bounds the loss.
+	after := max(1, record.MillisOf(r.ledger.Get(inbox, equal).GetServerTime()))
 	for id, t := range r.ledger.Timelines {
 		leftBy := func(seq uint64) bool { return t.Left && t.LeftAt > 0 && t.LeftAt <= seq }
 		if t.Doubt != record.Restored || r.ledger.IsFeed(id) || leftBy(equal) {
 			continue
 		}
 		r.ledger.Change(id)
-		if after > 0 && !leftBy(kept) {
+		if !leftBy(kept) {
 			t.LostAfterMillis = min(after, cmp.Or(t.LostAfterMillis, after))
 		}
 		t.LeftAt = 0

@@ -1114,7 +1114,7 @@ ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(
 r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.title==="TIMELINE_NOT_FOUND";!o&&
 !d&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=this.link.failedFor(e,a):(!o||!this.#i(e,o))&&await this.#s(e,o,d,i)})}async#s(e,t,i,r){
 if(e.id===this.ledger.inbox&&e.doubt===T.Restored){let n=t?ua(e,t):i,o=m(t?.timeline?.first_seq_id),a=m(t?.equal_to_seq_id),
-d=Math.max(a,o>=e.floor?o-1:0);await this.#o(e,a,n?d:e.complete,n)}i?await this.#r(e,r):t?await this.#n(e,t,r):await this.
+d=Math.max(a,o>=e.floor?o-1:0);await this.#o(e,a,n?d:e.complete)}i?await this.#r(e,r):t?await this.#n(e,t,r):await this.
 stream.raiseFloor(e,e.complete+2),e.doubt===T.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.rewindTags(e,m(
 t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){let r=m(t.timeline?.
 first_seq_id),n=m(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.fromNow)return;let o=m(
@@ -1126,10 +1126,10 @@ e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,
 e.complete)&&(e.digest=""),e.doubt===T.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),Lt(
 e),Fh(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
 holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#r(e,t){
-await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t,i,r){let n=D((await this.ledger.
-get(e,i))?.server_time)||+r;for(let o of this.ledger.timelines.values()){let a=o.left&&o.leftAt||1/0;o.doubt!==T.Restored||
-this.ledger.isFeed(o.id)||a<=t||(this.ledger.change(o.id).leftAt=void 0,n&&a>i&&(o.lostAfterMillis=Math.min(n,o.lostAfterMillis??
-n)))}this.link.relist()}};function ua(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<
+await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t,i){let r=D((await this.ledger.get(
+e,t))?.server_time)||1;for(let n of this.ledger.timelines.values()){let o=n.left&&n.leftAt||1/0;n.doubt!==T.Restored||this.
+ledger.isFeed(n.id)||o<=t||(this.ledger.change(n.id).leftAt=void 0,o>i&&(n.lostAfterMillis=Math.min(r,n.lostAfterMillis??
+r)))}this.link.relist()}};function ua(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<
 s.complete}function Fh(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,
 s.floor=Math.max(s.floor,s.clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiding||(s.hiddenAt=
 void 0)}var Uh=9223372036854,Nh=1024,Bh=100,Mn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
