@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
 
@@ -176,6 +177,20 @@ var version2Stories = map[string]func(*world){
 		w.has(group, "delivered=1")
 		w.sendsAfter(300, "report")
 		w.hasAllMarks()
+	},
+	"v2-a-removal-ends-the-unconfirmed-marks": func(w *world) {
+		w.chatting()
+		w.write(group, "bob", 1)
+		w.roundTrip()
+		w.readAll()
+		w.sendsAfter(150, "report")
+		w.dismiss(group, tidemark.EventRemoved)
+		w.do(input{Do: "mark_tag_read", Timeline: group, Tag: "media", Last: 2})
+		w.settle()
+		w.require(len(w.ledger.Timelines[group].UnsentTags) == 0, "the mark of a tag has stayed")
+		w.join(group, "writer", 1)
+		w.settle()
+		w.has(group, "read=0", "unread=1")
 	},
 	"v2-an-open-closes-the-last-one": func(w *world) {
 		w.chatting()

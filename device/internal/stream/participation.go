@@ -148,6 +148,8 @@ func (s *Stream) Depart(t *ledger.Timeline) { s.depart(t, false) }
 func (s *Stream) depart(t *ledger.Timeline, mayBeBack bool) {
 	if !mayBeBack {
 		s.ledger.Abandon(t, t.UnsentChanges(), record.Outdated)
+		// The cluster has dropped the user's marks. A repeat would bring them into the next participation.
+		t.ReadAcked, t.UnsentRead, t.UnsentTags = t.Read, 0, nil
 	}
 	if t.Doubt == record.Suspected { // nobody would answer a verify
 		t.Doubt = record.NoDoubt

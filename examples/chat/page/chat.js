@@ -1325,17 +1325,17 @@ let i=Ts(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.ra
 let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,Ts(o));i||(i=await this.ledger.create(r,a-1),i.floor=
 a,i.joinedMillis=D(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.returned=!1,this.ledger.emit({kind:e,timeline:r,
 role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.jump(
-e,t))}async depart(e,t=!1){t||Lr(this.ledger,e,Ar(e)??{},Me),e.doubt===T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,
-await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,e.listed=!1,e.role=void 0,(!t||!e.dialog?.exists)&&
-(e.threads&&={...e.threads,...Hr}),e.audience=void 0,(this.ledger.account.missed||e.doubt===T.Restored)&&Ge(e,e.complete+
-1)}async takeRole(e,t){let i=Kr(t.preview?.role);if(i===e.role)return;if(!i)return void await this.concludeRemoval(e);Object.
-assign(e,At);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.missed||e.returned)&&this.ledger.emit({kind:r,
-timeline:e.id,role:i,to:m(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){if(!e.unaccounted)return!1;this.ledger.
-emit({kind:"left",timeline:e.id});let{cleared:t,hiding:i}=e;return await this.depart(e,!0),Object.assign(e,{cleared:t,hiding:i}),
-!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=t,e.announced=Math.max(e.announced,t),e.counted=
-Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(e)}async dropUnreached(e){let t=(e.unreached??
-0)>e.complete;e.left&&t&&Ui(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=
-void 0)}};var Zh=200,ha=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",jn=class{constructor(e,t,i,r,n){this.ledger=
+e,t))}async depart(e,t=!1){t||(Lr(this.ledger,e,Ar(e)??{},Me),e.readAcked=e.read,e.unsentRead=e.unsentTags=void 0),e.doubt===
+T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,
+e.listed=!1,e.role=void 0,(!t||!e.dialog?.exists)&&(e.threads&&={...e.threads,...Hr}),e.audience=void 0,(this.ledger.account.
+missed||e.doubt===T.Restored)&&Ge(e,e.complete+1)}async takeRole(e,t){let i=Kr(t.preview?.role);if(i===e.role)return;if(!i)
+return void await this.concludeRemoval(e);Object.assign(e,At);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.
+missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,to:m(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){
+if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.id});let{cleared:t,hiding:i}=e;return await this.depart(
+e,!0),Object.assign(e,{cleared:t,hiding:i}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=
+t,e.announced=Math.max(e.announced,t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(
+e)}async dropUnreached(e){let t=(e.unreached??0)>e.complete;e.left&&t&&Ui(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.
+max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}};var Zh=200,ha=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",jn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}pullPages(e){if(this.ledger.isFeed(e.id))for(let t of e.views.pages.
 splice(0))tt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.
 postponed=[]);for(let a of i){if(!t.views.postponed.includes(ps(a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(Mi(n)){

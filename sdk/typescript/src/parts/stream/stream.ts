@@ -328,7 +328,12 @@ export class Stream {
    * back, its unsent changes wait for that.
    */
   async depart(t: Tracked, mayBeBack = false): Promise<void> {
-    if (!mayBeBack) abandon(this.ledger, t, unsentChanges(t) ?? {}, outdated);
+    if (!mayBeBack) {
+      abandon(this.ledger, t, unsentChanges(t) ?? {}, outdated);
+      // The cluster has dropped the user's marks. A repeat would bring them into the next participation.
+      t.readAcked = t.read;
+      t.unsentRead = t.unsentTags = undefined;
+    }
     if (t.doubt === Doubt.Suspected) t.doubt = Doubt.NoDoubt; // nobody would answer a verify
     t.joinedMillis = undefined;
     await this.drain(t);
