@@ -15,6 +15,9 @@ const (
 	refusedDraining    = "draining"
 )
 
+// closedByDevice is the usual value of the label "reason". The others are the titles of problems.
+const closedByDevice = "BY_DEVICE"
+
 // The values of the label "outcome".
 const (
 	checkAllowed = "allowed"
@@ -70,6 +73,7 @@ func newMetrics(g *Gateway) (*metrics, error) {
 	for _, outcome := range []string{checkAllowed, checkRefused, checkFailed, checkSkipped} {
 		m.checks.WithLabelValues(outcome)
 	}
+	m.goodbyes.WithLabelValues(closedByDevice)
 	g.cluster.count = g.forwarded
 	for _, limit := range []string{refusedConnections, refusedAddress, refusedBacklog, refusedRate, refusedDraining} {
 		m.refused.WithLabelValues(limit) // Prometheus sees no increase in the first sample of a series
@@ -128,7 +132,7 @@ func (m *metrics) written(v *version, frames []*frame, bytes int) {
 }
 
 func (m *metrics) closed(bye *goodbye) {
-	reason := "BY_DEVICE"
+	reason := closedByDevice
 	if bye != nil && bye.problem != nil {
 		reason = bye.problem.GetTitle()
 	}
