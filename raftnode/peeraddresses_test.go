@@ -187,6 +187,18 @@ func testFailedDialKeepsNodeReady(t *testing.T) {
 	eventually(t, "it looks again", func() bool { return follower.reachability.check(leader.id, 0) == nil })
 }
 
+func TestNodeThatAsksItselfStaysReachable(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		leader := newCluster(t, logstore.WAL, 3, nil).leader()
+		if _, err := leader.Consult(t.Context(), leader.id, nil); err == nil {
+			t.Error("the node has answered itself")
+		}
+		if err := leader.reachability.check(leader.id, 0); err != nil {
+			t.Errorf("the node is %v", err)
+		}
+	})
+}
+
 // IPv6 addresses work for forming a cluster, for moving, and in the messages.
 func TestIPv6(t *testing.T) { bubble.Run(t, testIPv6) }
 

@@ -52,6 +52,11 @@ type Client struct {
 // Get returns the Client for a node. It does not connect yet. If the address has changed, it closes
 // the old connection and returns a new Client.
 func (c *Clients) Get(id, address string) (*Client, error) {
+	if id == c.mux.cfg.NodeID {
+		// A node that gives up leadership is its own known leader for a moment. It would refuse the connection as one
+		// of a second node with its id, and report itself as unreachable until it restarts.
+		return nil, fmt.Errorf("client of node %q: that is this node", id)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
