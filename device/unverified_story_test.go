@@ -46,12 +46,14 @@ var unverifiedStories = map[string]func(*world){
 	},
 	"a-trim-hides-an-undone-join": func(w *world) {
 		backup := w.outsider()
+		w.act(Append, "mine", 0)
 		w.dismiss(group, tidemark.EventRemoved)
 		w.settle()
 		w.restore(backup)
-		w.write("conv/b", "bob", 2)
+		w.write("conv/b", "bob", 3)
 		w.cluster.logs[myInbox].first = w.ledger.Timelines[myInbox].Complete + 1
 		w.settle()
+		w.holds("text-m3", "mine"+asksUser)
 		w.storeLacks("text-m3")
 	},
 	"a-removal-follows-a-restore": func(w *world) {

@@ -192,6 +192,19 @@ var version2Stories = map[string]func(*world){
 		w.settle()
 		w.has(group, "read=0", "unread=1")
 	},
+	"v2-a-read-after-a-removal-is-not-sent-after-a-join": func(w *world) {
+		w.chatting()
+		w.write(group, "bob", 1)
+		w.roundTrip()
+		w.dismiss(group, tidemark.EventRemoved)
+		w.settle()
+		w.readAll()
+		w.settle()
+		w.has(group, "left", "unread=0")
+		w.join(group, "writer", 1)
+		w.settle()
+		w.has(group, "read=0", "unread=1")
+	},
 	"v2-an-open-closes-the-last-one": func(w *world) {
 		w.chatting()
 		w.join("conv/other", "writer", 1)

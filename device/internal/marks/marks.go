@@ -40,6 +40,9 @@ func (m *Marks) toMark(id string, seq uint64) *ledger.Timeline {
 	if t == nil || t.Unread == 0 && !t.MarkedUnread && t.PassesOnlyReactions(t.Read, min(seq, t.Reach())) {
 		return nil
 	}
+	if t.Left && t.LeftAt > 0 { // the mark would leave with the user's next participation
+		return nil
+	}
 	return m.ledger.Change(id)
 }
 

@@ -107,11 +107,7 @@ func (r *Repairer) Verify(t *ledger.Timeline) {
 // verified ends a doubt. answer is nil if the timeline is absent, or if all of its points are trimmed.
 func (r *Repairer) verified(t *ledger.Timeline, answer *pb.VerifyResponse, absent bool, had uint64) {
 	if t.ID == r.ledger.Inbox() && t.Doubt == record.Restored {
-		kept := t.Complete
-		if absent || answer != nil && differs(t, answer) {
-			kept = keptOf(t, answer)
-		}
-		r.doubtByInbox(t, answer.GetEqualToSeqId(), kept)
+		r.doubtByInbox(t, answer.GetEqualToSeqId())
 	}
 	switch {
 	case absent:

@@ -3,23 +3,23 @@ the user is signed out"){super("SIGNED_OUT",e)}};function Y(s,e){return s instan
 "CLOSED","the device is closed"),z=(s="the device is not connected")=>new M("OFFLINE",s);function ot(s){let{reason:e,message:t}=Y(
 s,"STORE");return{reason:e,message:t}}var zs=(s={})=>new M(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function xt(s){
 throw s}function Xi(s,e=xt){try{return s()}catch(t){return e(Y(t,"INVALID_ARGUMENT")),()=>{}}}var Ks={};function pe(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
-"";throw new M("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function ed(s,e,t){if(s?.byteLength===e)return new Uint8Array(
+"";throw new M("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function Za(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new M("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Js(s){return Ks.randomBytes?
-ed(Ks.randomBytes(s),s,"randomBytes"):(pe(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
+Za(Ks.randomBytes(s),s,"randomBytes"):(pe(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
 to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function ni(){let s=Js(16);return s[6]=s[6]&15|64,s[8]=s[8]&
 63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function oi(s){
-if(Ks.sha256)return ed(await Ks.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
+if(Ks.sha256)return Za(await Ks.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=pe(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
-hy");return new Uint8Array(await t.digest("SHA-256",s))}async function td(){for(let s of["TextEncoder","atob","btoa"])pe(
-globalThis[s],s,"add a polyfill");Js(1),await oi(new Uint8Array(1))}var vu,id,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function xe(s){let e="";
+hy");return new Uint8Array(await t.digest("SHA-256",s))}async function ed(){for(let s of["TextEncoder","atob","btoa"])pe(
+globalThis[s],s,"add a polyfill");Js(1),await oi(new Uint8Array(1))}var vu,td,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function xe(s){let e="";
 for(let t of typeof s=="string"?te(s):s)e+=String.fromCharCode(t);return btoa(e)}function Zi(s=""){let e=atob(s),t=new Uint8Array(
 e.length);for(let i=0;i<t.length;i++)t[i]=e.charCodeAt(i);return t}function Bt(s){return s.length/4*3-(s.endsWith("==")?
-2:s.endsWith("=")?1:0)}var Qs=s=>Zi(s.payload),Tt=s=>(id??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
-id.decode(Qs(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),C=(s="")=>s.split("#",1)[0]||s;function at(s){let[e="",t=""]=/\.(\d+)/.
+2:s.endsWith("=")?1:0)}var Qs=s=>Zi(s.payload),Tt=s=>(td??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
+td.decode(Qs(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),C=(s="")=>s.split("#",1)[0]||s;function at(s){let[e="",t=""]=/\.(\d+)/.
 exec(s)??[];return BigInt(Date.parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var D=s=>s?Date.parse(
 s):0;function W(s,e){for(let t=0,i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(
-t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,sd=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>sd(
-/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function ai(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=sd(
+t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,id=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>id(
+/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function ai(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=id(
 t);return r&&te(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Lo(s){if(s.length>es||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||te(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Te(e))return"mus\
@@ -29,9 +29,9 @@ return e?e.split(`
 `):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Io(e?di(s.attributes,e):s.attributes);
 return t.length===0||Lo(t)?[]:t}function di(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Ue]:i.join(`
-`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,rd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
-s)<=Ys?Number(s):0;function ge(s){return 1e3*rd(s.attributes?.[is])}var ci=s=>rd(s.attributes?.["tidemark.timer"]),j=s=>Math.
-max(s.floor,(s.expired??0)+1),Xs=s=>!/^(inbox\/|settings\/|_)/.test(s),nd=["newest","attributes","role","left","joinedMi\
+`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,sd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+s)<=Ys?Number(s):0;function ge(s){return 1e3*sd(s.attributes?.[is])}var ci=s=>sd(s.attributes?.["tidemark.timer"]),j=s=>Math.
+max(s.floor,(s.expired??0)+1),Xs=s=>!/^(inbox\/|settings\/|_)/.test(s),rd=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
 "lostAfterMillis","bytes","pruned","muted","mutedUntilMillis","pinned","markedUnread","dialogAttributes","dialog","unsen\
 t","attempted","unreadMentions","nextMention","unsentTags","selections","expired","expiredMillis","collapsedThreads","un\
@@ -44,12 +44,12 @@ Mt=s=>s.kind==="append"&&!(he in s.attributes),ss=s=>s.maybe||s.state==="sending
 !s.target&&!!s.targetId,Zs=(s,e)=>!e.reason&&!!s.clearedIds?.includes(e.id),Oe=s=>!s.reason&&(s.state==="queued"||s.state===
 "unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",hi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),v(te(e).length<=t,s,`must have at most ${t} bytes`)}function rs(s,e,t){v(/^\P{Cc}+$/u.
-test(e),s,"must not be empty, or contain control characters"),Ne(s,e,t)}var Xe=s=>rs("timeline",s,320),od=s=>/^[^\p{Cc}\p{Cs}]+$/u.
+test(e),s,"must not be empty, or contain control characters"),Ne(s,e,t)}var Xe=s=>rs("timeline",s,320),nd=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&te(s).length<=320,Fo=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
 s));function X(s,e){v(Number.isSafeInteger(e)&&e>=0,s,"must be a whole number, and not negative")}function ns(s){rs("use\
-r",s,255),v(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function ad({user:s,device:e,
+r",s,255),v(!/#|^_|^role:/.test(s),"user",'must not contain "#", or begin with "_" or "role:"')}function od({user:s,device:e,
 maxBehind:t=0,maxStoreBytes:i=0}){ns(s),rs("device",e,64),rs("user#device",`${s}#${e}`,255),X("maxBehind",t),X("maxStore\
-Bytes",i)}function dd(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
+Bytes",i)}function ad(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
 Xe(i),rs("message_id",t,255),Ne("type",n??"",255),v(Bt(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let F of[...c,c.join("")])Ne("attributes",F,4096);v(a?.[""]===void 0,"attributes","must not ha\
 ve an empty key"),Wt("tags",Io(a));let h=e==="append"&&a?.[he]!==void 0;v(h||!H(s),"tags","has a reaction, which must be\
@@ -58,8 +58,8 @@ ui(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave wit
 e");let x=s.timerSeconds??0;v(x!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
 erSeconds",x),v(x<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
 replace||e==="edit"&&!s.merge,"replace","goes with an edit only, and not with merge"),l!==void 0&&(v(p,"expectedRevision",
-"goes with an edit or a recall only"),X("expectedRevision",l))}function Wt(s,e){let t=Lo(e);v(!t,s,t??"")}function ld(s,e,t){
-Xe(s),Ne("type",e,255),v(Bt(t)<=16384,"payload","must have at most 16 KiB")}var cd={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
+"goes with an edit or a recall only"),X("expectedRevision",l))}function Wt(s,e){let t=Lo(e);v(!t,s,t??"")}function dd(s,e,t){
+Xe(s),Ne("type",e,255),v(Bt(t)<=16384,"payload","must have at most 16 KiB")}var ld={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
 AppendRequest",ack:"AckRequest",sync:"SyncRequest",revise:"ReviseRequest",read:"ReadRequest",verify:"VerifyRequest",list_cursors:"\
 ListCursorsRequest",signal:"SignalRequest",watch:"Watch",set_participants:"SetParticipantsRequest",list_participants:"Li\
 stParticipantsRequest",update_dialogs:"UpdateDialogsRequest",list_dialogs:"ListDialogsRequest",sync_dialogs:"SyncDialogs\
@@ -114,11 +114,11 @@ uint64[]",leave_threads:"uint64[]",removed_before_seq_id:"uint64"},Mark:{timelin
 uint64",main_read_seq_id:"uint64"},SeqInterval:{first:"uint64",last:"uint64"},CatchUp:{last_seq_id:"uint64",skip_above:"\
 uint64",newest_stored:"Timestamp"},ConsistencyLinearizable:{},ConsistencySession:{position:"base64"},ConsistencyLocal:{max_staleness_millis:"\
 uint64"},TagMark:{tag:"string",read_seq_id:"uint64"}};var Uo=524256,er=(s,e)=>t=>typeof t!="object"&&(s?/^-?(0|[1-9]\d*)$/:/^(0|[1-9]\d*)$/).test(String(t))&&Math.abs(Number(
-t))<=2**e-1,ud=s=>e=>typeof e=="string"&&s.test(e);function wu(s){if(!ud(/^([A-Za-z\d+/]*|[\w-]*)={0,2}$/)(s))return!1;let e=s.
+t))<=2**e-1,cd=s=>e=>typeof e=="string"&&s.test(e);function wu(s){if(!cd(/^([A-Za-z\d+/]*|[\w-]*)={0,2}$/)(s))return!1;let e=s.
 length%4;return s.endsWith("=")?e===0:e!==1}var ku={string:s=>typeof s=="string",bool:s=>typeof s=="boolean",base64:wu,uint32:er(
-!1,32),uint64:er(!1,64),int32:er(!0,31),int64:er(!0,63),Timestamp:s=>typeof s=="string"&&Fo(s),Duration:ud(/^-?\d+(\.\d{1,9})?s$/)};
+!1,32),uint64:er(!1,64),int32:er(!0,31),int64:er(!0,63),Timestamp:s=>typeof s=="string"&&Fo(s),Duration:cd(/^-?\d+(\.\d{1,9})?s$/)};
 function No(s,e){return v(Object.prototype.toString.call(e)==="[object Object]",s,"must be an object"),Object.entries(e).
-filter(([,t])=>t!==void 0)}function tr(s,e,t){let i=t instanceof Date?t.toJSON():t,r=cd[e];if(e.endsWith("[]")){v(Array.
+filter(([,t])=>t!==void 0)}function tr(s,e,t){let i=t instanceof Date?t.toJSON():t,r=ld[e];if(e.endsWith("[]")){v(Array.
 isArray(i),s,"must be an array");for(let n of i)tr(s,e.slice(0,-2),n)}else if(e.endsWith("{}"))for(let[n,o]of No(s,i))Ne(
 s,n,Uo),tr(`${s}.${n}`,e.slice(0,-2),o);else if(r)for(let[n,o]of No(s,i)){let a=r[n.replace(/[A-Z]/g,d=>"_"+d.toLowerCase())];
 v(typeof a=="string",n,`is no field of ${s}`),o!==null&&tr(`${s}.${n}`,a,o)}else{let n=ku[e]?.(i)??(typeof i=="number"||
@@ -129,7 +129,7 @@ t","must have exactly one call"),v(te(JSON.stringify(s)).length<=Uo,"request","m
 s,Wo=s=>"o"+nr(s),nr=s=>s.toString(16).padStart(16,"0");async function ne(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw St(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function St(s,e){return new M("CORRUPT","the local store is damaged: "+s,{
-cause:e})}var or=()=>new M("NEWER","the local store was written by a newer version");async function hd(s,e,t,i=!1){let[r]=await ne(
+cause:e})}var or=()=>new M("NEWER","the local store was written by a newer version");async function ud(s,e,t,i=!1){let[r]=await ne(
 s,Be,Be),n=r??{layout:t.length,reader:e,history:""},o=()=>({deletes:[],puts:new Map([[Be,JSON.stringify(n)]])});if(r||await s.
 commit(o()),i?C(n.reader)!==C(e):n.reader!==e)throw new M("OTHER_ACCOUNT","the local store belongs to another account: "+
 n.reader);if(!(n.layout>=0&&n.layout<=t.length))throw or();for(let a of t.slice(n.layout)){n.layout++;let d=o();await a(
@@ -161,12 +161,12 @@ failed",error:ot(ke()),suspended:!1})}#v(e){this.#n={...this.#n,...e};for(let t 
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#c);r.of==="status"&&queueMicrotask(
 ()=>o(this.#n)),this.#n.suspended&&(r.of==="presence"&&queueMicrotask(()=>o({})),r.of==="typing"&&queueMicrotask(()=>o([])))}}async#m(e){
 for(;this.#l;)await this.#l;return e()}#g(e){return this.#m(()=>{let t=e().catch(r=>Promise.reject(Y(r,"STORE"))),i=()=>this.#l=
-void 0;return this.#l=t.then(i,i),t})}};var Ho="typing",Go="typing.stop",md=2e3,fd=2*md,lr=class{constructor(e){this.changed=e}#e=new Map;of(e){return[...this.#e.
+void 0;return this.#l=t.then(i,i),t})}};var Ho="typing",Go="typing.stop",hd=2e3,md=2*hd,lr=class{constructor(e){this.changed=e}#e=new Map;of(e){return[...this.#e.
 get(e)?.keys()??[]].sort(W)}start(e,t){let i=this.#e.get(e)??new Map;i.has(t)||this.changed(e),clearTimeout(i.get(t)),i.
-set(t,setTimeout(()=>this.stop(e,t),fd)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
+set(t,setTimeout(()=>this.stop(e,t),md)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
 t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e,t]of this.#e)for(let i of t.keys())this.
-stop(e,i)}},cr=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+fd)&&this.reset(r);if(!t)return this.#e.
-delete(e)?Go:void 0;if(!(i<(this.#e.get(e)??-1/0)+md))return this.#e.set(e,i),Ho}reset(e){this.#e.delete(e)}};function pd({kind:s,attributes:e,silent:t,tags:i}){let r=[...new Set(i)];Wt("tags",r);let n={...e};return(t||ai(r[0]))&&
+stop(e,i)}},cr=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+md)&&this.reset(r);if(!t)return this.#e.
+delete(e)?Go:void 0;if(!(i<(this.#e.get(e)??-1/0)+hd))return this.#e.set(e,i),Ho}reset(e){this.#e.delete(e)}};function fd({kind:s,attributes:e,silent:t,tags:i}){let r=[...new Set(i)];Wt("tags",r);let n={...e};return(t||ai(r[0]))&&
 (n[he]??=""),i&&(n[Ue]=r.join(`
 `)),i?.length===0&&s!=="edit"&&delete n[Ue],n}var $o=3e3,Tu=5e3,Vo=1e4,_u=3e4,Mu=4,Ou=8192,Su=32,Pu=4,Ru=6e4,bi=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
 return this.factor*(e+(t>Ou?t/Mu:0))}ranOut(){this.factor=Math.min(2*this.factor,Su),this.#e=Date.now()}waited(e){let t=e<
@@ -184,9 +184,9 @@ now()>r+1e3?this.#u(1e3,n):n())}#u(e,t){clearTimeout(this.#a),this.#a=setTimeout
 401}var Ht=s=>!!s&&I(s)&&(s.retry_after_millis===void 0||s.title==="OUTCOME_UNKNOWN");function hr(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
 l)},closed:l=>o.closed(l)})}}var yi=new WeakMap,et=class extends M{constructor(){super("OFFLINE","the stream has to be o\
-pened again")}};var Gt=class extends M{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}},Du=3e5,mr=8,Cu=8,gd=2**
+pened again")}};var Gt=class extends M{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}},Du=3e5,mr=8,Cu=8,pd=2**
 40,fr=class{constructor(e,t,i){this.options=e;this.owner=t;this.#e=new Set;this.#t=new Map;this.#i=[];this.#s=[];this.#r=
-!1;this.#o=gd;this.#d=[];this.#l=0;this.#c=0;this.#h=0;this.welcome={};this.welcomed=!1;this.upgraded=!1;this.#a=new ur(
+!1;this.#o=pd;this.#d=[];this.#l=0;this.#c=0;this.#h=0;this.welcome={};this.welcomed=!1;this.upgraded=!1;this.#a=new ur(
 i,{probe:()=>this.probe(),pongTime:()=>this.#n?.pongTime,silent:()=>this.end(z("the gateway is silent"))}),this.#y().catch(
 r=>this.end(r))}#e;#t;#i;#s;#n;#r;#o;#a;#d;#l;#c;#h;#u;#f;async#y(){let{user:e,device:t,appVersion:i,dial:r}=this.options,
 n=await this.options.token?.();if(this.#r)return;this.#n=r({frame:a=>this.#m(a),closed:a=>this.end(a)});let o={user:e,device:t,
@@ -203,7 +203,7 @@ merges_receipts||void 0}},({problem:t})=>{if(t&&I(t))return this.#w(1e3,()=>this
 e?this.#p():this.#f=void 0})}probe(){if(!this.welcomed)return;let e=Date.now();this.#d.push(this.#g({ping:{}},({pong:t={}})=>this.#_(
 e,t))),this.#d.length>Cu&&this.#t.delete(this.#d.shift())}#m(e){if(this.#r||(this.#a.heard(e),this.#l=Date.now(),e.coming_bytes))
 return;if(((e.problem??e.report_failed?.problem)?.status??0)>=500&&(this.#h=0),e.goodbye){for(let{id:r}of this.#s)this.owner.
-frame({id:r,problem:{title:Pt}});return this.#T(e.goodbye)}let t=m(e.id);if(t<gd)return this.owner.frame(e);let i=this.#t.
+frame({id:r,problem:{title:Pt}});return this.#T(e.goodbye)}let t=m(e.id);if(t<pd)return this.owner.frame(e);let i=this.#t.
 get(t);this.#t.delete(t),i?.(e)}#g(e,t){let i=++this.#o;return this.#t.set(i,t),this.send({...e,id:String(i)}),i}#w(e,t){
 if(this.#r)return;let i=setTimeout(()=>this.#e.delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#T(e){let t=this.welcomed&&
 e.title==="INVALID_ARGUMENT"?this.#i.splice(0,mr):[];for(let i of t)i.reject(new Gt(e));this.end(new Gt(t.length>0?{...e,
@@ -213,7 +213,7 @@ let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#n.clockStep??1,
 o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;m(t.clock_millis)&&(!a||o<=a.clockError||d)&&
 (this.#u={clockOffset:n,clockError:o}),this.#h=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#k({
 expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;let i=m(e)/2,r=o=>this.#k(o?.welcome??{expires_in_millis:String(
-i)}),n=async()=>this.#g({renew:await t()},r);this.#w(Math.max(i,100),()=>n().catch(()=>r()))}};var Au=1e3,bd=3e4,pr=class{constructor(e,t){this.options=e;this.subscriber=t;this.status=mi;this.#i=0;this.#n=new bi;this.#o=
+i)}),n=async()=>this.#g({renew:await t()},r);this.#w(Math.max(i,100),()=>n().catch(()=>r()))}};var Au=1e3,gd=3e4,pr=class{constructor(e,t){this.options=e;this.subscriber=t;this.status=mi;this.#i=0;this.#n=new bi;this.#o=
 !1;this.#a=new AbortController;let{signal:i}=this.#a;globalThis.addEventListener?.("online",()=>this.#d(!0),{signal:i}),
 globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:i});let r=()=>document.hidden?t.suspending():this.#l();globalThis.
 document?.addEventListener("visibilitychange",r,{signal:i});let n={signal:i,capture:!0};globalThis.document?.addEventListener(
@@ -233,9 +233,9 @@ subscriber.connected(i),welcomed:()=>{this.#u({phase:"online",error:void 0,clust
 i.upgraded||this.subscriber.connected(i),this.#s&&i.watch(this.#s)},frame:r=>this.subscriber.frame(r),watched:(r,n)=>this.
 subscriber.watched(r,n),pong:(r,n)=>{this.#u({clusterAvailable:r}),n&&this.subscriber.measured(n)},ended:r=>{if(this.#e=
 this.#s=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof et&&i.welcomed)return this.#f();i.welcomed||
-(this.#o||=i.dialled&&!(r instanceof Gt)),Date.now()-e>bd&&(this.#i=0),this.#y(r)}},this.#n);this.#e=i}#y(e){if(e instanceof
+(this.#o||=i.dialled&&!(r instanceof Gt)),Date.now()-e>gd&&(this.#i=0),this.#y(r)}},this.#n);this.#e=i}#y(e){if(e instanceof
 nt)return this.#h("stopped",e);let t=e instanceof Gt?e.problem:void 0;if(t?.title==="REPLACED"&&this.#o)this.#o=!1;else if(!I(
-t)||t?.status===401&&!this.options.token)return this.#h("stopped",e);let i=Math.random()*Math.min(Au*2**this.#i++,bd);this.#h(
+t)||t?.status===401&&!this.options.token)return this.#h("stopped",e);let i=Math.random()*Math.min(Au*2**this.#i++,gd);this.#h(
 "connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var f=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),R=s=>f(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function zo(s,e){return e.last<e.first||(w(s,e.first)?.
 last??-1)>=e.last}function O(s,e){if(e.last<e.first)return s;let t=[],i=[];for(let r of s)r.last+1<e.first?t.push(r):r.first>
@@ -244,16 +244,16 @@ e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(f(i.first,Math.
 push(f(Math.max(i.first,e.last+1),i.last));return t}function gr(s,e){let t=[],i=0;for(let r of s){let{first:n}=r;for(let o;(o=
 e[i])&&o.first<=r.last&&(o.first>n&&t.push(f(n,o.first-1)),n=Math.max(n,o.last+1),!(n>r.last));i++);n<=r.last&&t.push(f(
 n,r.last))}return t}function Se(s,e){return s.map(t=>f(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
-t.last)}function yd(s,e,t){for(let i of[...Se(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
+t.last)}function bd(s,e,t){for(let i of[...Se(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
 i.first}return 1}var[vi,ds,ls]=[0,1,2];function Rt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?vi:e==="high"?ls:ds}var $t="tidemark.salt",Eu=/^[A-Za-z0-9_-]{22}$/;function J(s){if(!Eu.test(s.attributes?.[$t]??""))return s;let e={...s.attributes};
-return delete e[$t],{...s,attributes:e}}function vd(s){return s.kind==="arrived"?{...s,new:J(s.new)}:s.kind==="revised"?
-{...s,old:J(s.old),new:J(s.new)}:"operation"in s?{...s,operation:J(s.operation)}:s}var Lu=256,Iu=100,wd=s=>new Promise(e=>setTimeout(e,s)),br=class{constructor(e){this.access=e;this.handlers=new Map;this.#e=
+return delete e[$t],{...s,attributes:e}}function yd(s){return s.kind==="arrived"?{...s,new:J(s.new)}:s.kind==="revised"?
+{...s,old:J(s.old),new:J(s.new)}:"operation"in s?{...s,operation:J(s.operation)}:s}var Lu=256,Iu=100,vd=s=>new Promise(e=>setTimeout(e,s)),br=class{constructor(e){this.access=e;this.handlers=new Map;this.#e=
 new Set;this.#t=[vi,ds,ls].map(()=>new Map)}#e;#t;wake(e,t){for(let i of this.#t)i.delete(e);for(let[i,r]of this.handlers)
 !t||!e.startsWith(i)||t.consumed>=t.complete||(this.#t[Rt(t)].set(e,t.priority),!this.#e.has(e)&&(this.#e.add(e),this.#s(
 e,r).catch(()=>this.#e.delete(e))))}#i(e){let t=this.#t.findIndex(i=>i.has(e)&&i.get(e)!==k.OnScreen);return t>=0&&!this.
 access.ended()&&this.#t.slice(t+1).some(i=>i.size>0)}async#s(e,t){let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(
 e)??_e(e),d=Math.min(Math.max(a.consumed,j(a)-1)+Lu,a.complete);return[a.consumed,d,await o.messages(e,f(a.consumed+1,d))]});
-for(let o of n)for(this.#i(e)&&await wd(Iu);!this.access.ended()&&!await qu(t,o);)await wd(1e3);await this.access.write(
+for(let o of n)for(this.#i(e)&&await vd(Iu);!this.access.ended()&&!await qu(t,o);)await vd(1e3);await this.access.write(
 (o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function qu(s,e){try{return await s(J(e)),!0}catch{return!1}}var wi=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i;this.#e=new Map;this.#t=new Map;this.all=new Set}#e;#t;check(e,t){
 let i=new Set(this.of(e).filter(o=>this.#t.get(o)===1)),r=new Set(t.filter(o=>i.has(o)||!this.all.has(o))),n=this.all.size-
 i.size+r.size;v(n<=this.limit,this.field,`would have ${n} ${this.unit} on this device; limit is ${this.limit}`)}set(e,t){
@@ -280,23 +280,23 @@ t)||(i.restart(!1),this.#e.delete(t))}sent({id:e,open:t,subscribe:i,unsubscribe:
 r&&this.#n(r);for(let{timeline:n="",background:o}of i?.timelines??[])this.#n(n),o||this.#i.add(n);if(t){let n=t.follow.timeline;
 this.#i.delete(n),this.#t.set(e,n),this.of(n).restart(!0)}return!!(t??i??r)}received({id:e,opened:t,ended:i}){let r=this.#t.
 get(e)??i?.metadata?.timeline;return r?(this.#t.delete(e),t?t.next_page_token&&this.find(r)?.open&&(this.of(r).nextPage=
-t.next_page_token):this.#n(r),!0):!1}#n(e){this.#i.delete(e),this.find(e)?.open&&this.of(e).restart(!1)}};var ju=64,Fu=262144,Uu=8e3,kd=(s,e,t)=>`${s}
+t.next_page_token):this.#n(r),!0):!1}#n(e){this.#i.delete(e),this.find(e)?.open&&this.of(e).restart(!1)}};var ju=64,Fu=262144,Uu=8e3,wd=(s,e,t)=>`${s}
 ${e}
 ${C(t)}`,wr=class{constructor(e){this.changed=e}#e=new Map;take(e){switch(e.kind){case"history_changed":return this.forget(
 "");case"diverged":case"deleted":case"left":return this.forget(`${e.timeline}
 `);case"revised":return this.forget(`${e.timeline}
 ${u(e.new)}
 `);case"news":e.frame.signal?.type==="tidemark.stream"&&this.#i(e.frame.signal)}}over({timeline:e,messages:t,blocked:i}){
-let r;for(let n of t){let o=this.#e.get(kd(e.id,u(n),n.sender));!o?.timer||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=
+let r;for(let n of t){let o=this.#e.get(wd(e.id,u(n),n.sender));!o?.timer||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=
 Tt({payload:xe(o.text)}).replace(/\uFFFD$/,""))}return r}forget(e){for(let t of this.#e.keys())t.startsWith(e)&&this.#t(
 t)}#t(e){clearTimeout(this.#e.get(e)?.timer),this.#e.delete(e),this.changed(e.split(`
 `)[0])}#i(e){let t=Qs(e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;
-let n=kd(r,Number(i[1]),e.sender),o=this.#e.get(n),a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length,c=o&&(o.timer||
+let n=wd(r,Number(i[1]),e.sender),o=this.#e.get(n),a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length,c=o&&(o.timer||
 d>0)?o.text:new Uint8Array;if(d>c.length||l===0||l>Fu)return;let h={text:new Uint8Array(Math.max(l,c.length))};h.text.set(
 a,d),h.text.set(c),h.timer=setTimeout(()=>{h.timer=void 0,this.changed(r)},Uu),clearTimeout(o?.timer),this.#e.delete(n),
-this.#e.set(n,h),this.changed(r),this.#e.size>ju&&this.#t(this.#e.keys().next().value)}};var Nu=1024,xd=32,Td=s=>/^(presence|typing|receipts|shown)$/.test(s.of),Bu=JSON.stringify({presence:[],receipts:[]}),kr=class{constructor(e,t){
-this.user=e;this.source=t;this.shown=new wi("the screen",xd,"conversations");this.#e=new wi("presence",Nu,"users");this.#t=
-new wi("receipts",xd,"timelines");this.#i=new Set;this.#s=new Set;this.#n=new Map;this.#r=new lr(e=>this.#p(t=>t.of==="t\
+this.#e.set(n,h),this.changed(r),this.#e.size>ju&&this.#t(this.#e.keys().next().value)}};var Nu=1024,kd=32,xd=s=>/^(presence|typing|receipts|shown)$/.test(s.of),Bu=JSON.stringify({presence:[],receipts:[]}),kr=class{constructor(e,t){
+this.user=e;this.source=t;this.shown=new wi("the screen",kd,"conversations");this.#e=new wi("presence",Nu,"users");this.#t=
+new wi("receipts",kd,"timelines");this.#i=new Set;this.#s=new Set;this.#n=new Map;this.#r=new lr(e=>this.#p(t=>t.of==="t\
 yping"&&t.timeline===e));this.#o=new vr(e=>this.#p(t=>t.of==="receipts"&&t.timeline===e));this.#a=new wr(e=>this.source.
 overlayChanged?.(e));this.#l=!1}#e;#t;#i;#s;#n;#r;#o;#a;#d;#l;observe(e,t){let i={query:e,observer:t},r=e.of==="presence"?
 []:[e.timeline];return this.#u(i,e.of==="presence"?e.users:[],e.of==="receipts"?r:[],r),this.#s.add(i),this.#m(i),()=>{this.#s.
@@ -337,13 +337,13 @@ this.#t(),await this.follow(...t);this.#t(),this.disk.riders.size>0&&await this.
 let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(Ko,e),this.#e=e}};function Z(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
 r}function ki(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var xi=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
 !s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,Vt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
-e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),_d=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
+e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),Td=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
 t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="recall",a={revision:String(m(s.revision?.revision)+
-1),redacted:o};s={...Z(s,o?{}:i),revision:a}}return s}function Md(s,e,t){let i=s.newest&&us(s.newest,e);for(let r of e){
+1),redacted:o};s={...Z(s,o?{}:i),revision:a}}return s}function _d(s,e,t){let i=s.newest&&us(s.newest,e);for(let r of e){
 if(!Mt(r)||ct(s,r)||r.seqId>0&&r.seqId<=u(s.newest))continue;let n=r.clientTime||void 0;i=Z({timeline:s.id,message_id:r.
-id,sender:r.sender??t,client_time:n},r)}return i===s.newest?s:{...s,pendingNewest:i}}function Od(s,e,t){let i=new Map(e.map(r=>[r.timeline,[]]));for(let r of e)i.get(r.timeline).push(r);return s.flatMap(r=>{
+id,sender:r.sender??t,client_time:n},r)}return i===s.newest?s:{...s,pendingNewest:i}}function Md(s,e,t){let i=new Map(e.map(r=>[r.timeline,[]]));for(let r of e)i.get(r.timeline).push(r);return s.flatMap(r=>{
 let n=i.get(r.id)?.filter(l=>!Zs(r,l))??[],o=r.listed||r.left||r.role||r.announced>0||n.length>0,a=r.hidden&&!n.some(l=>Mt(
-l)||jo(l));if(!o||a||r.id==="settings/"+C(t))return[];let d=n.filter(jo).length;return Md(d>0?{...r,failed:d}:r,n,t)})}var Wu=s=>s.
+l)||jo(l));if(!o||a||r.id==="settings/"+C(t))return[];let d=n.filter(jo).length;return _d(d>0?{...r,failed:d}:r,n,t)})}var Wu=s=>s.
 unread>0||s.markedUnread&&!s.hidden;function hs(s){let e=s.filter(n=>n.listed&&Wu(n)&&Xs(n.id)),t=e.filter(n=>!n.muted),
 i=n=>n.reduce((o,a)=>o+a.unread,0),r={unread:i(e),badge:i(t),unreadDialogs:e.length,badgeDialogs:t.length};for(let{unreadMentions:n,
 muted:o}of e)n&&(r.mentions=(r.mentions??0)+n,o&&(r.mutedMentions=(r.mutedMentions??0)+n));return r}var _r=class{constructor(e){this.subject=e}#e=new Set;add(e,t){let i={query:e,observer:t,due:!1};return this.#e.add(i),this.#t(
@@ -354,28 +354,28 @@ query)&&this.#t(t)}#t(e){if(e.due)return;e.due=!0;let t=i=>queueMicrotask(()=>th
 of==="status")return t(()=>(e.due=!1,this.subject.status()));this.subject.look(async i=>{e.due=!1;let r=this.#e.has(e)&&
 await this.#i(i,e.query);t(()=>r)}).catch(()=>e.due=!1)}async#i(e,t){if(t.of==="outbox")return e.outbox().map(J);if(t.of===
 "blocks")return e.blocks();if("totals"in t)return hs(e.timelines());if(t.of!=="window"){let a=e.timelines().filter(d=>!e.
-isFeed(d.id)).map(Sd);return Od(a,e.outbox().map(J),this.subject.reader)}let{timeline:i,messages:r,pending:n,...o}=await this.
-subject.view(t.timeline,t);return{...o,timeline:Sd(i),messages:r.map(J),pending:n.map(J)}}};function Sd(s){let e=s.newest&&
+isFeed(d.id)).map(Od);return Md(a,e.outbox().map(J),this.subject.reader)}let{timeline:i,messages:r,pending:n,...o}=await this.
+subject.view(t.timeline,t);return{...o,timeline:Od(i),messages:r.map(J),pending:n.map(J)}}};function Od(s){let e=s.newest&&
 J(s.newest);return e===s.newest?s:{...s,newest:e}}var Mr=class{#e=[];send(e,t,i){let r=this.#e.length>0;for(let n of t)this.#e.push([e,n]);r||(t.some(n=>n.open)?i.then(()=>this.
-flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var Hu=3e4,Pd="UNAVAILABLE";function Rd(s,{timeoutMillis:e,signal:t}){let i=e??Hu,r=[];return new Promise((n,o)=>{let a=()=>o(
+flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var Hu=3e4,Sd="UNAVAILABLE";function Pd(s,{timeoutMillis:e,signal:t}){let i=e??Hu,r=[];return new Promise((n,o)=>{let a=()=>o(
 new M("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=setTimeout(()=>o(new M("DEADLINE_EXCEEDED",
 `the sync took over ${i} ms${d}`)),Math.min(i,2**31-1));t?.addEventListener("abort",a),r.push(()=>clearTimeout(c),()=>t?.
 removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:y})=>d=y?": "+y.message:""));let h=()=>r.push(s.observe(
-{of:"synced"},n,p)),p=y=>{if(y.reason!==Pd)return o(y);d=": "+y.message;let x=setTimeout(h,1e3);r.push(()=>clearTimeout(
+{of:"synced"},n,p)),p=y=>{if(y.reason!==Sd)return o(y);d=": "+y.message;let x=setTimeout(h,1e3);r.push(()=>clearTimeout(
 x))};h()}).finally(()=>r.forEach(n=>n()))}async function Jo(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
-reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Pd,zs(i.problem).message);if(i.problem&&e.
+reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Sd,zs(i.problem).message);if(i.problem&&e.
 length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>Jo(s,d,t)))).flat()}let{
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
 map(a=>({head:{timeline:a.timeline,seq_id:a.last_seq_id}}))}var Or=class{#e=new Set;add(e){return this.#e.add(e),()=>{this.#e.
 delete(e)}}get waiting(){return this.#e.size>0}review({phase:e,error:t},i){let r=e!=="online"&&e!=="connecting";for(let n of this.#e)
-e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new M(t.reason,t.message):z()):n.resolve())}};var Gu=1e3,Dd=3e4,Sr=class{constructor(e){this.store=e;this.riders=new Map;this.#e=new os;this.#t=[];this.#i=0;this.#s=0}#e;#t;#i;#s;get pause(){
+e==="online"&&n.connected?.(),!(!r&&!(i&&n.begun))&&(this.#e.delete(n),r?n.reject(t?new M(t.reason,t.message):z()):n.resolve())}};var Gu=1e3,Rd=3e4,Sr=class{constructor(e){this.store=e;this.riders=new Map;this.#e=new os;this.#t=[];this.#i=0;this.#s=0}#e;#t;#i;#s;get pause(){
 return this.#i}async scan(e,t){let i=await this.store.scan(e,t);if(!this.readOnly)return i;let r=i.filter(([n])=>!this.#t.
 some(([o,a])=>o<=n&&n<=a));return[...new Map([...r,...await this.#e.scan(e,t)])].sort(([n],[o])=>n<o?-1:1)}async commit(e){
 return this.riders.forEach((t,i)=>e.puts.set(i,t)),this.riders.clear(),this.readOnly?(this.#t=this.#t.concat(e.deletes),
 this.#e.commit(e)):this.#n(e)}async probe(){return this.#n({deletes:[],puts:new Map(await this.store.scan(Be,Be))})}retry(){
 this.readOnly=void 0,this.#e=new os,this.#t=[]}async#n(e){try{await this.store.commit(e)}catch(t){let i=Y(t,"STORE");throw i.
 reason!=="STORE"||(this.readOnly=new M("READ_ONLY","the local store cannot be written: "+i.message,{cause:t}),this.#i=Date.
-now()-this.#s>2*Dd?Gu:Math.min(2*this.#i,Dd),this.#s=Date.now()),i}}};var Cd=1e3,$u=100;function ms(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var Pr=class{constructor(e,t){
+now()-this.#s>2*Rd?Gu:Math.min(2*this.#i,Rd),this.#s=Date.now()),i}}};var Dd=1e3,$u=100;function ms(s,e){let t=new Set(s);for(let{user:i,blocked:r}of e)r?t.add(i):t.delete(i);return t}var Pr=class{constructor(e,t){
 this.ledger=e;this.link=t}#e={users:[],version:0,history:"",unsent:[],own:[]};#t=!1;#i=[];async load(){let[e=this.#e]=await ne(
 this.ledger.store,ir,ir);if(![e.users,e.unsent,e.own].every(Array.isArray))throw St("the blocks lack a field");this.#e=e,
 this.ledger.blocked=ms(e.users,e.unsent),this.#i=e.unsent.map(t=>t.user)}hasFound(){return this.#i.length>0}#s(e){this.ledger.
@@ -383,7 +383,7 @@ emit({kind:"refused",timeline:this.ledger.settings,reason:e})}dropFound(e){this.
 this.#r()}#n(e){let t=i=>!e.includes(i);this.#e.unsent=this.#e.unsent.filter(i=>t(i.user)),this.#e.attempted&&=this.#e.attempted.
 filter(t),this.#i=this.#i.filter(t)}hasUnsent(){return this.#e.unsent.length>0}users(){return[...this.ledger.blocked].sort(
 W)}has(e){return this.ledger.blocked.has(C(e))}check(e,t){ns(e),v(e!==this.ledger.config.user,"user","must be another us\
-er");let i=!t||this.has(e)||this.ledger.blocked.size<Cd;v(i,"user",`cannot be blocked: the limit is ${Cd} users`)}set(e,t){
+er");let i=!t||this.has(e)||this.ledger.blocked.size<Dd;v(i,"user",`cannot be blocked: the limit is ${Dd} users`)}set(e,t){
 this.#n([e]),this.#e.unsent.push({user:e,blocked:t}),this.#r()}#r(){let e=this.ledger.blocked,t=ms(this.#e.users,this.#e.
 unsent);if(this.ledger.blocked=t,this.ledger.batch.puts.set(ir,JSON.stringify(this.#e)),e.size===t.size&&[...e].every(n=>t.
 has(n)))return;this.ledger.out.blocksChanged=!0;let i=[...e].some(n=>!this.has(n)),r=this.link.up&&!this.link.hasState&&
@@ -428,11 +428,11 @@ s.asking])i.summaries=_(i.summaries,R(dt(e))),i.tags.delete(t)}function Dt({view
 [],e.tags.clear()}function Oi({views:s}){s.fresh=ye(),s.asking=ye()}var Si=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
 0;function ys(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var Pi=s=>s.threads?Math.max(s.threads.
 read,s.unsentRead??0):0,Kt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Jt(s,e){s.unsentFollows=s.unsentFollows?.
-some(e)?s.unsentFollows.filter(e):void 0}var Ad=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ar=s=>B({settings:s.unsent,follows:s.
+some(e)?s.unsentFollows.filter(e):void 0}var Cd=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ar=s=>B({settings:s.unsent,follows:s.
 unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function Ri(s,e){for(let t of["attempted","found"]){let{settings:i,
-follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Ad(e));s[t]=B({settings:_i(i,e.settings??{}),follows:o.length>0?o:void 0,
+follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Cd(e));s[t]=B({settings:_i(i,e.settings??{}),follows:o.length>0?o:void 0,
 unreadFrom:e.unreadFrom?void 0:n})}}function Er(s,e,t){let{unsent:i={},unsentFollows:r}=s;return s.unsent=_i(i,e.settings??
-{}),Jt(s,Ad(e)),!e.unreadFrom||!s.rewound?Rr(Pe(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
+{}),Jt(s,Cd(e)),!e.unreadFrom||!s.rewound?Rr(Pe(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
 stale=!0,!0)}function Lr(s,e,t,i){let r=!e.dialog?.exists&&!!_i(t.settings,{markedUnread:!1});(Er(s.change(e.id),t,e.dialog)||
 r)&&Di(s,e.id,i)}function Di(s,e,t){s.emit({kind:"refused",timeline:e,reason:t})}var Ci=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
@@ -449,13 +449,13 @@ i?.compacted)return e.digest??"";let r=new Ci(`tidemark ${t?"reference":i?"revis
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await ht(
 e),32).raw([0]),r.hash(16)}async function Qt(s,e){let t=await Vu(s,e).catch(()=>"");return!!t&&t===e.digest}var Ct=s=>D(s.expires_at),Li=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ve=s=>!!s?.revision?.expired;async function Ir(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Z(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await ht(
-s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Zo=(s,e)=>Math.floor(s[e].first/Ku),Ed=(s,e)=>rr(s,Zo(e.intervals,0))+e.list,Xo=s=>[rr(s,0),rr(s,Number.
-MAX_SAFE_INTEGER)],Ju=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Ld(s,e){
+s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Zo=(s,e)=>Math.floor(s[e].first/Ku),Ad=(s,e)=>rr(s,Zo(e.intervals,0))+e.list,Xo=s=>[rr(s,0),rr(s,Number.
+MAX_SAFE_INTEGER)],Ju=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Ed(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
 gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var qr=class{#e=new Map;async read(e,t){let i=await ne(e,...Xo(t.id));this.#e.
-set(t.id,new Map(i.map(r=>[Ed(t.id,r),r]))),Ld(t,(r,n)=>i.flatMap(o=>o.list===r?o.intervals:[]).concat(n)),delete t.shelved}write(e,t){
-let i={...t,newest:void 0},r=new Map;Ld(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>zu;l++){if(Zo(a,l)===Zo(a,d))
-continue;let c={list:o,intervals:a.slice(d,l)};r.set(Ed(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
+set(t.id,new Map(i.map(r=>[Ad(t.id,r),r]))),Ed(t,(r,n)=>i.flatMap(o=>o.list===r?o.intervals:[]).concat(n)),delete t.shelved}write(e,t){
+let i={...t,newest:void 0},r=new Map;Ed(i,(o,a)=>{let d=0;for(let l=1;l<a.length&&a.length>zu;l++){if(Zo(a,l)===Zo(a,d))
+continue;let c={list:o,intervals:a.slice(d,l)};r.set(Ad(t.id,c),c),d=l}return a.slice(d)});let n=this.#e.get(t.id);for(let o of n?.
 keys()??[])r.has(o)||e.deletes.push([o,o]);if(this.#e.delete(t.id),r.size===0)return i;n||e.deletes.push(Xo(t.id));for(let[
 o,a]of r)Ju(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));return this.#e.set(t.id,r),{...i,shelved:!0}}forget(e,t){
 this.#e.delete(t)&&e.deletes.push(Xo(t))}};var At={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ws={...At,subscribed:!1,probed:!1,unaccounted:!1,
@@ -471,13 +471,13 @@ s.unsent,{markedUnread:!1}))}var $e=s=>!s.unackable&&(s.read>s.readAcked||!!s.un
 !s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Ur(s,e,t){s.threads&&={...s.threads,latest:s.
 threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Yt=s=>s.intervals.at(-1)?.last??0,Re=s=>Math.max(s.
 complete,Yt(s));function ea(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?f(s.quietRun.first,e.last):e)}
-var ta=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var qd=_e(""),jd=Object.keys(qd),Id=[...jd,...nd],ia=256,Xt=(s=[],e)=>s.filter(t=>t!==e),Zt=(s,e)=>[...Xt(s,e),e].slice(
+var ta=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var Id=_e(""),qd=Object.keys(Id),Ld=[...qd,...rd],ia=256,Xt=(s=[],e)=>s.filter(t=>t!==e),Zt=(s,e)=>[...Xt(s,e),e].slice(
 -ia),Br=256,sa=128,Qu=1e4,Nr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
 strangers:0};this.timelines=new Map;this.pending=new Set;this.changedSinceList=new Set;this.blocked=new Set;this.hasDialog=
 new Map;this.unknownSources=new Set;this.unreviewed=[];this.shelves=new qr;this.setBack=0;this.now=0;this.touched=new Set;
 this.#e=new Map;this.settings="settings/"+e.user,this.inbox="inbox/"+e.user,this.deviceInbox=`${this.inbox}/${e.device}`}#e;async load(){
-let e=new Map((await ne(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await ne(this.store,"t","u")){if(jd.some(
-i=>typeof t[i]!=typeof qd[i]))throw St("a timeline lacks a field");t.shelved&&await this.shelves.read(this.store,t),e.has(
+let e=new Map((await ne(this.store,"p","q")).map(t=>[t.timeline,t]));for(let t of await ne(this.store,"t","u")){if(qd.some(
+i=>typeof t[i]!=typeof Id[i]))throw St("a timeline lacks a field");t.shelved&&await this.shelves.read(this.store,t),e.has(
 t.id)&&(t.newest=e.get(t.id)),this.timelines.set(t.id,Fi(t,t))}this.unreviewed=[...this.timelines.values()].filter(t=>this.
 lacksMark(t))}isFeed(e){return e===this.inbox||!this.config.withoutPushes&&(e===ji||e===this.deviceInbox)}#t(e){return e.
 startsWith(this.config.conversations||"conv/")}isConversation(e){if(this.#t(e)||this.hasDialog.get(e))return!0;let t=this.
@@ -488,8 +488,8 @@ e=>Ui(e)&&this.isConversation(e.id))}mayHaveDialog(e){return Xs(e)&&!this.isFeed
 return e!==ji||!!this.config.withoutPushes}change(e=""){let t=this.timelines.get(e);if(t)return this.touched.add(t),this.
 changedSinceList.add(e),t}async create(e,t){let i=Fi(_e(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=
 await Ai(e)),this.timelines.set(e,i),this.touched.add(i),this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],
-events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){let{saved:t}=e,i=Id.filter(n=>e[n]!==t?.[n]);if(i.length===
-0)return;let r=Id.filter(n=>e[n]!==void 0);e.saved=Object.fromEntries(r.map(n=>[n,e[n]])),!i.reverse().every(n=>JSON.stringify(
+events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){let{saved:t}=e,i=Ld.filter(n=>e[n]!==t?.[n]);if(i.length===
+0)return;let r=Ld.filter(n=>e[n]!==void 0);e.saved=Object.fromEntries(r.map(n=>[n,e[n]])),!i.reverse().every(n=>JSON.stringify(
 e[n])===JSON.stringify(t?.[n]))&&this.batch.puts.set(sr(e.id),JSON.stringify(this.shelves.write(this.batch,e.saved)))}writtenIn(e){
 return[...this.#e.get(e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e)for(let[i,r]of t)this.batch.puts.set(Ze(
 e,i),JSON.stringify(r));return this.touched.clear(),this.#e.clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.
@@ -531,9 +531,9 @@ return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
 this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
 Zt:Xt)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(At);for(let t of this.timelines.values())
-e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var Fd=s=>Oe(s)||!!s.adrift&&s.reason===V,Wr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var jd=s=>Oe(s)||!!s.adrift&&s.reason===V,Wr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.unsure=!1;this.#e=0;this.#t=""}#e;#t;load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||this.
-outbox.operations.some(Fd);for(let n of t.values())n.found=Ar(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
+outbox.operations.some(jd);for(let n of t.values())n.found=Ar(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
 r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
 config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=r,e.former=Zt(
 e.former,i),this.ledger.storeAccount(),this.ledger.change("inbox/"+i.replace("#","/"))}ask(){if(!this.unsure||this.link.
@@ -541,18 +541,18 @@ busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.led
 ({list_cursors:t,problem:i})=>{if(!t&&I(i))return this.link.pause(i);this.unsure=!1;let r=m(t?.cursors?.[0]?.delivered_seq_id);
 r<=this.#e||ar(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.operations.filter(
 t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(e);continue}
-e.maybe=!0,this.outbox.end(e,Fd(e)?me:e.reason)}this.blocks.dropFound(me);for(let e of[...this.ledger.timelines.values()].
+e.maybe=!0,this.outbox.end(e,jd(e)?me:e.reason)}this.blocks.dropFound(me);for(let e of[...this.ledger.timelines.values()].
 sort((t,i)=>W(t.id,i.id)))e.found&&Lr(this.ledger,e,e.found,me)}};function Ni(s,e){return be(e)&&!e.revision?.redacted&&!e.source?.gone&&C(e.sender)!==s.config.user}function Bi(s,e){return qo(
 e,s.config.user)&&!s.blocked.has(C(e.sender))}var It={unread:0,unreadMentions:void 0,nextMention:void 0},Hr={unread:0,unreadMentions:0,
 latest:[],partial:!1};function De(s,e){s.mainLine?s.mainLine=B(e):Object.assign(s,e)}function Gr(s,e,t,i,r=e.read){u(i)<=
 r||!Ni(s,i)||ct(e,i)||(t.unread++,Bi(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function Yu(s,e,{
-revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||qo({attributes:i},s.config.user))}function Ud(s,e,t){let i=u(
+revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||qo({attributes:i},s.config.user))}function Fd(s,e,t){let i=u(
 t);if(i===e.counted&&e.stale&&(e.uncounted=!0),!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||t.revises?.redacted||
-Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Gr(s,e,e.mainLine??e,t),e.counted=i}}async function Nd(s,e,t,i,r){
+Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Gr(s,e,e.mainLine??e,t),e.counted=i}}async function Ud(s,e,t,i,r){
 if(r<=Math.max(e.counted,e.complete))return;e.counted=r;let n=Math.max(e.read+1,j(e)),o=f(Math.min(i,n),Math.max(i,n)-1);
 if(!$r(e,o.first,o.last))return;let[a,d]=[{...It},n<i?1:-1];for(let y of await s.read(e,o))Gr(s,e,a,y,0);let l=Math.max(
 0,t.unread+d*a.unread),c=Math.max(0,(t.unreadMentions??0)+d*(a.unreadMentions??0))||void 0,h=n<i&&a.nextMention||(t.nextMention??
-0),p=h<n?(e.mainLine??e).nextMention??0:h;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Bd(s,e,t){if(ct(e,
+0),p=h<n?(e.mainLine??e).nextMention??0:h;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Nd(s,e,t){if(ct(e,
 t))return Xu(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...It}];Gr(s,e,r,t);let n=Math.max(0,i.unread-r.unread),
 o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;De(e,{unread:n,unreadMentions:o,nextMention:o&&i.nextMention})}
 function Xu(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===L(t));if(!r?.unread||u(t)<r.firstUnread||u(t)>r.last||
@@ -561,11 +561,11 @@ max(0,a.unreadMentions-n)});e.threads={...o(i),latest:i.latest.map(a=>a===r?o(r)
 0)}function $r(s,e,t){for(let i=e;i<=t;){let r=w(s.intervals,i)??Dr(s,i);if(!r)return!1;i=r.last+1}return!0}async function ks(s,e,t){
 let i=Math.max(e.read+1,j(e)),r=e.selections&&e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;if(!$r(e,i,r))return[];
 let n={...It},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;Gr(s,e,n,a),o||=!!s.account.terms&&n.unread>d&&L(
-a)>0}return[n,o]}async function Wd(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),[i,r]=await ks(
+a)>0}return[n,o]}async function Bd(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),[i,r]=await ks(
 s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},e.
 stale=!0),(!r||e.rewound||i.unread<=(e.mainLine??e).unread+t-e.counted)&&De(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.
-uncounted=!1}var it={awaited:150,crowded:2e3,idle:5e3},Hd=1e3;function Gd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
-e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Hd)-Hd}var Wi=class{constructor(){this.reportAt=1/0;this.unreported=0}};var zr=400,Vr=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Wi;this.fencedBy=
+uncounted=!1}var it={awaited:150,crowded:2e3,idle:5e3},Wd=1e3;function Hd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
+e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Wd)-Wd}var Wi=class{constructor(){this.reportAt=1/0;this.unreported=0}};var zr=400,Vr=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Wi;this.fencedBy=
 "";this.lastId=0;this.waiting=new Map;this.busy=new Set;this.greeted=!1;this.live=!1;this.hasState=!1;this.ahead=new Map;
 this.listed=!1;this.changed=!1;this.compared=!1;this.paged=!1;this.attempting=[];this.hashes=!1;this.unfollowed=[];this.
 pausedUntil=mt;this.outboxPausedUntil=mt;this.grants=0;this.acceptsWithheld=!1;this.blocksVersion=void 0;this.#e=0}#e;connect(e){
@@ -583,7 +583,7 @@ a?.failed?.[0]?.error?.reason;!a&&I(d)?this.pauseOutbox(d):e.turn===r&&(this.led
 refused",timeline:n,reason:l}):e.threads&&!e.left&&this.resync(),await i(l))})}fence(){let{account:e,out:{frames:[t]}}=this.
 ledger;if(!this.v2||!t||this.fencedBy===e.history)return;this.fencedBy=e.history;let i=dr(e);i&&(t.history=i)}reportWithin(e){
 this.progress.reportAt=Math.min(this.progress.reportAt,this.ledger.now+e)}reportAround(e){this.reportWithin(e+this.#e)}spread(){
-this.#e=Gd(this.ledger.reader)}wasHeldBack(e){return this.v2&&(e?.title===Pt||e?.title==="HISTORY_CHANGED")}recover(e){this.
+this.#e=Hd(this.ledger.reader)}wasHeldBack(e){return this.v2&&(e?.title===Pt||e?.title==="HISTORY_CHANGED")}recover(e){this.
 greeted&&=e?.title!=="HISTORY_CHANGED",this.pause(e)}pause(e){if(!(e?.title===Pt&&e.retry_after_millis===void 0)){if(e?.
 title==="WITHHELD"&&!this.acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=Math.max(this.pausedUntil,this.
 ledger.now+(e?.retry_after_millis||1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABLE")return this.
@@ -594,15 +594,15 @@ changed=!0}setMissed(e){e&&this.relist(),!!this.ledger.account.missed!==e&&(this
 let i=this.ledger.account.forgotten??[];t!==i.includes(e)&&(t?i.length<ia?this.ledger.account.forgotten=[...i,e]:this.relist():
 this.ledger.account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}unfollow(e){e.subscribed&&this.up&&this.unfollowed.
 push(e.id),e.subscribed=!1}};var Ce=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function xs(s,e,t){return Ce(s,e)&&!q(e)&&t-
-e.complete>s.config.maxBehind}function $d(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function Vd(s,e){let t=m(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function Kr(s){
+e.complete>s.config.maxBehind}function Gd(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
+!1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function $d(s,e){let t=m(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function Kr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var Ts=(s="")=>/^\d{1,15}$/.
-test(s)?m(s):0;function zd(s,{missed_seq_id:e,recalls:t}={}){Ge(s,Ts(e)),t==="none"&&Ge(s,s.complete+1)}function ra(s,e=""){
-let t={...s.attributes,[is]:e};s.attributes=B(t,i=>i===is&&!ge({attributes:t}))}var Kd=100,Jd=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
+test(s)?m(s):0;function Vd(s,{missed_seq_id:e,recalls:t}={}){Ge(s,Ts(e)),t==="none"&&Ge(s,s.complete+1)}function ra(s,e=""){
+let t={...s.attributes,[is]:e};s.attributes=B(t,i=>i===is&&!ge({attributes:t}))}var zd=100,Kd=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
 nextMention:m(t.next_mention_seq_id),firstUnread:m(t.first_unread_seq_id),last:m(t.last_seq_id),activityMillis:D(t.active_at)})),
-Jr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function na(s,e){if(!e){s.threads=s.mainLine=void 0;return}Fr(s);let t=Jd(s.id,e.latest),
+Jr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function na(s,e){if(!e){s.threads=s.mainLine=void 0;return}Fr(s);let t=Kd(s.id,e.latest),
 i=m(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>m(e.read_seq_id)&&
-t.length<Kd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:m(
+t.length<zd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:m(
 e.read_seq_id),unread:m(e.unread),unreadMentions:m(e.unread_mentions),nextMention:0,latest:t,partial:i}}function oa(s,e,t){
 Jt(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Ri(s,{follows:[{root:e,following:t}]})}
 var Qr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}async settleThreads(e){let{threads:t}=e,
@@ -617,9 +617,9 @@ stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,
 i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Se(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
 index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Ni(this.ledger,l)),d=a.filter(l=>Bi(
 this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(d[0])}}listThreads(e){
-let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:Kd};this.link.ask("count",{list_threads:i},({list_threads:r,
+let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:zd};this.link.ask("count",{list_threads:i},({list_threads:r,
 problem:n})=>{if(!r&&I(n))return this.link.pause(n);if(e.turn!==t||!e.threads)return;let o={...e.threads,partial:!1};r&&
-(o.latest=Jd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Jr(o.latest,"unread"),o.unreadMentions=Jr(o.latest,"unrea\
+(o.latest=Kd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Jr(o.latest,"unread"),o.unreadMentions=Jr(o.latest,"unrea\
 dMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.unreadMentions),this.ledger.change(e.id).
 threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.outbox.operations.some(t=>t.timeline===
 e.id&&(Oe(t)||t.state==="sending")&&Kt(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,es),i=r=>t.filter(n=>n.
@@ -630,11 +630,11 @@ Dt(e)})}};var _s=class{constructor(){this.#e=new Map;this.shown=new Set;this.#t=
 for(let i of this.#e.size>0?t:e.keys()){let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#t.add(i),r.
 overtaken=!1)}this.shown.clear(),t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){
 let i=t?this.#e.keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(
-r)).sort(W)}};var Qd=64,Xr={with_previews:!0,max_bytes:262144},Yd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
+r)).sort(W)}};var Jd=64,Xr={with_previews:!0,max_bytes:262144},Qd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
 T.Restored&&!s.leftAt,Yr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
-n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new _s;this.#e=Qd}#e;reset(){this.pageToken="",this.roll=new _s,
-this.#e=Qd}async#t(e,t,i=0){let r=m(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&Ui(e)&&
-!this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,Vd(e,t)),e.
+n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new _s;this.#e=Jd}#e;reset(){this.pageToken="",this.roll=new _s,
+this.#e=Jd}async#t(e,t,i=0){let r=m(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&Ui(e)&&
+!this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,$d(e,t)),e.
 fromNow&&this.ledger.withContent().length===0&&(e.beforeContent=r),q(e)))return;if(this.ledger.isFeed(e.id)){await this.
 stream.raiseFloor(e,m(t.first_seq_id)),(xs(this.ledger,e,r)||this.link.live)&&(e.announced=Math.max(e.announced,r));return}
 e.announced=Math.max(e.announced,r);let n=xs(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=
@@ -643,7 +643,7 @@ n=Math.max(m(t.first_seq_id),m(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.rea
 !0),!e.overtaken&&e.role&&!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;e.stale=
 e.overtaken||i<e.complete||o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.marks.takeMarks(e,r,n);let a=Math.max(
 0,m(t.unread)-(e.threads?.unread??0)),d=Math.max(0,m(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,l=m(t.next_mention_seq_id);
-if(e.stale)return Nd(this.ledger,e,{unread:a,unreadMentions:d,nextMention:l},Math.max(r+1,n),i);let[c,h]=await ks(this.ledger,
+if(e.stale)return Ud(this.ledger,e,{unread:a,unreadMentions:d,nextMention:l},Math.max(r+1,n),i);let[c,h]=await ks(this.ledger,
 e,i);e.threads&&={...e.threads,nextMention:l};let p=c&&!(h&&c.unread>=a);p&&(e.threads||j(e)>e.floor||e.blanks?.length)?
 De(e,c):(De(e,{unread:a,unreadMentions:d,nextMention:d&&l}),p&&c.unread!==a&&!e.unackable&&se(e)),e.counted=i,e.uncounted=
 !1}beginList(){this.link.listed=!0,this.pageToken="",this.link.ahead.clear(),this.roll.begin(this.ledger)}async takeListed(e){
@@ -663,10 +663,10 @@ list_cursors:d,problem:l})=>{if(!d)return this.#s(a,l);this.resets.takeHistory(d
 cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
 [])o(c)&&await this.#n(this.ledger.change(c),n.get(c))})}async#n(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
 e.unaccounted?se(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.preview.newest?ki(t.preview.newest):void 0,r=Object.
-keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;Yd(e.attributes,r)||(e.attributes=r),e.timerSeconds=
+keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;Qd(e.attributes,r)||(e.attributes=r),e.timerSeconds=
 ci(e),e.unseen=e.overtaken||m(t.last_seq_id)<e.complete,!e.unseen&&(e.previewed=m(t.last_seq_id),e.activityMillis=Math.max(
-e.activityMillis,D(i?.server_time)),Yd(e.newest,i)||(e.newest=i),this.link.hasState&&await this.stream.takeRole(e,t))}};
-function th(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}function Xd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
+e.activityMillis,D(i?.server_time)),Qd(e.newest,i)||(e.newest=i),this.link.hasState&&await this.stream.takeRole(e,t))}};
+function th(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}function Yd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
 0)){let{unreadFrom:o,...a}=s.attempted??{};n=Er(s,ih(s.dialog,e,a),e),s.attempted=B({unreadFrom:o}),s.read>s.readAcked&&
 !s.freshRead&&Er(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.rewinds??0)&&sh(s,t),n||!!i&&s.read>r}function ih(s,e,t){
 let{settings:i={}}=t,r=c=>(s[c]||0)!==(e[c]||0),n=c=>s.attributes?.[c]===e.attributes?.[c],o=Object.keys({...s.attributes,
@@ -675,18 +675,18 @@ tilMillis","notificationLevel"].some(r)?(e.muted||!s.mutedUntilMillis)&&d.push(i
 "pinned","markedUnread"])r(c)?(c==="pinned"||e.markedUnread)&&d.push(i[c]):a[c]=void 0;let l=d.filter(c=>c===void 0).length;
 return e.settingsVersion>=(s.settingsVersion??0)+l+2?t:{settings:a}}function sh(s,e){let{unreadFrom:t=0,...i}=s.attempted??
 {};(s.rewound?t===0:s.freshRead)||((!s.rewound||s.read<t)&&(s.read=e,s.unsentRead=void 0),s.readAcked=Math.min(e,s.read),
-s.rewound=void 0,s.attempted=B(i),s.uncounted=!0)}function Zd(s,e){let{account:t}=s;for(let i of s.timelines.values())i.listed&&!i.dialog?.exists&&e.relist(),!(t.terms||i.
+s.rewound=void 0,s.attempted=B(i),s.uncounted=!0)}function Xd(s,e){let{account:t}=s;for(let i of s.timelines.values())i.listed&&!i.dialog?.exists&&e.relist(),!(t.terms||i.
 intervals.length===0||i.timerSeconds!==void 0||s.isFeed(i.id))&&(s.change(i.id).termless=i.complete,i.unsummed=i.intervals,
-i.views.void=[]);t.mentions&&t.terms||(t.mentions=t.terms=!0,s.storeAccount(),e.relist())}var rh=200,nh=32768,el=64,oh=24*36e5,Zr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+i.views.void=[]);t.mentions&&t.terms||(t.mentions=t.terms=!0,s.storeAccount(),e.relist())}var rh=200,nh=32768,Zd=64,oh=24*36e5,Zr=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.resets=n;this.cursors=o}#e={};get synced(){return!!this.#e.synced}isCurrent(){let{greeted:e,listed:t,busy:i,changed:r}=this.
-link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!r}beginListing(){this.cursors.reset(),Zd(this.ledger,this.link);
+link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!r}beginListing(){this.cursors.reset(),Xd(this.ledger,this.link);
 for(let r of this.ledger.timelines.values())r.unseen||=r.stale;this.ledger.account.forgotten?.length&&this.link.relist();
 let{token:e,inboxMillis:t=0}=this.ledger.account,i=!e||Math.abs(this.ledger.now-t)>=oh;this.#e={probes:i,inboxAsked:i,inboxFrom:this.#t.
 complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===T.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
 inbox)}greet(){if(!this.link.hasState)return this.#s(nh);this.link.greeted=!1,this.#e.inboxAsked=!0,this.cursors.askCursors(
 [this.#t])}prepare(){if(!this.link.busy.has("count")){if(!this.link.hasState)return this.#s(Xr.max_bytes);!this.#e.probes||
 this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([this.#t]))}}holdsInbox(e){return e===this.#t&&Ce(this.ledger,
-e)&&(!this.link.hasState||!!this.#e.probes&&!e.probed)}#i(e){return e>Math.min(el,this.ledger.config.maxBehind||el)}mayBeFlooded(){
+e)&&(!this.link.hasState||!!this.#e.probes&&!e.probed)}#i(e){return e>Math.min(Zd,this.ledger.config.maxBehind||Zd)}mayBeFlooded(){
 let{inboxFrom:e=0}=this.#e;return this.link.live||this.#t.probed?!1:Ce(this.ledger,this.#t)&&this.#i(this.#t.complete-e)}list(){
 let{inboxAsked:e,syncAt:t=0}=this.#e,i=this.link.listed&&!this.cursors.pageToken;i&&!this.link.changed||!this.link.hasWholeInbox()||
 (!this.ledger.account.token&&!e?this.greet():i&&this.ledger.now<t?this.ledger.wakeAt(t):this.#s(Xr.max_bytes))}#s(e){let t=!this.
@@ -711,7 +711,7 @@ this.#t.probed=!1,this.#e.probes=this.#e.inboxAsked=!0}async review(){for(let e 
 t.id,i.id))){if(!this.link.ahead.has(e.id)||!this.ledger.timelines.has(e.id)||e.left)continue;let t=this.link.ahead.get(
 e.id);t?(e.overtaken=!0,await this.#d(t),e.joinedMillis||this.link.ahead.delete(e.id)):(e.listed=e.uncounted=!1,e.counted=
 Math.max(e.counted,e.complete),De(e,{unread:0,unreadMentions:void 0,nextMention:void 0}))}}async#d(e){let t=ah(e);this.outbox.
-takeJoin(e.timeline,D(e.joined_at)),this.link.awaitsSync()&&Xd(this.ledger.change(e.timeline),t,m(e.read_seq_id))&&this.
+takeJoin(e.timeline,D(e.joined_at)),this.link.awaitsSync()&&Yd(this.ledger.change(e.timeline),t,m(e.read_seq_id))&&this.
 ledger.emit({kind:"refused",timeline:e.timeline,reason:Me}),await this.cursors.takeListed({...e,last_server_time:e.active_at,
 preview:{...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.
 movedBack||=(t.rewinds??0)>(i.dialog?.rewinds??0),i.dialog=t,i.channel=e.channel||void 0,i.quietReactions=e.quiet_reactions||
@@ -756,7 +756,7 @@ hasPassed(e.blankMillis)&&!e.withheld.until&&!e.left&&await this.#i(this.ledger.
 ledger.hasPassed(i.dueMillis))??[];t.length>0&&(this.ledger.change(e.id).timers=e.timers.filter(i=>!t.includes(i)));for(let{
 first:i}of t.sort((r,n)=>r.first-n.first))for(let r of await this.ledger.read(e,f(i,i+sa-1)))this.ledger.hasRunOut(r)?await this.
 blank(e,r):this.ledger.noteTimer(e,r);await this.#e(e);for(let i of e.timers??[])e.expiryDue=Math.min(e.expiryDue,i.dueMillis)}async blank(e,t){
-let i=await Ir(t);if(Bd(this.ledger,e,t),await this.index.noteBlank(e,t),t.revision?.redacted&&u(t)===u(e.newest)&&(e.previewAt=
+let i=await Ir(t);if(Nd(this.ledger,e,t),await this.index.noteBlank(e,t),t.revision?.redacted&&u(t)===u(e.newest)&&(e.previewAt=
 this.ledger.clusterMillis()+uh),!w(e.intervals,u(t))){e.newest=i,e.blankMillis=Math.max(e.blankMillis??0,Ct(t));return}e.
 uncounted=!0,await this.ledger.put(e,i),this.ledger.emit({kind:"revised",timeline:e.id,old:t,new:i})}async#e(e){this.ledger.
 hasRunOut(e.newest)&&!w(e.intervals,u(e.newest))&&await this.blank(this.ledger.change(e.id),e.newest);let t=this.ledger.
@@ -779,11 +779,11 @@ messages:t,streamed:e.subscribed||this.link.live,newestMillis:0},!e.withoutReact
 let t=e.allowance;if(!t)return{last_seq_id:String(e.announced)};let i={last_seq_id:String(t.last),skip_above:String(t.messages)};
 if(e.id!==this.ledger.inbox)t.newestMillis=await this.#t(e);else{if(t.streamed)return i;if(t.newestMillis===0)for(let r of this.
 ledger.timelines.values())t.newestMillis=Math.max(t.newestMillis,await this.#t(r),D(r.newest?.server_time))}return{...i,
-newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return D((await this.ledger.get(e,Yt(e)))?.server_time)}};var mh=16,fh=6e5,tl=s=>s.activityMillis+(s.subscribed?fh:0),nn=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
+newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return D((await this.ledger.get(e,Yt(e)))?.server_time)}};var mh=16,fh=6e5,el=s=>s.activityMillis+(s.subscribed?fh:0),nn=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
-t)||this.has(t)||(this.#e.push(t),this.#e.length<=mh))continue;let i=this.#e.sort((r,n)=>tl(n)-tl(r)).pop();i.unwatched&&
+t)||this.has(t)||(this.#e.push(t),this.#e.length<=mh))continue;let i=this.#e.sort((r,n)=>el(n)-el(r)).pop();i.unwatched&&
 this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Hi(e)&&
-this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var ph=256,aa=1e3,il=8,gh=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],on=class{constructor(e,t,i,r,n,o,a){
+this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var ph=256,aa=1e3,tl=8,gh=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],on=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}#e=0;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=this.#t(
 e).slice(0,ph),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:m(r[l].after_seq_id),stored:Yt(
@@ -791,7 +791,7 @@ d)}));this.ledger.stats.pulls++;let o=qi(i),a={reader:this.ledger.config.user,li
 async({sync:d,problem:l})=>{if(d)return this.#n(n,o,d);let c=i.find(({id:h})=>h===l?.metadata?.timeline);if(!c)return this.
 link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.
 refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=sn(
-e.filter(o=>!t(o)));if(i.length<2)return e;let r=++this.#e,n=i.at(r%il?0:r%il**2?1:-1);return e.filter(o=>t(o)||Rt(o)===
+e.filter(o=>!t(o)));if(i.length<2)return e;let r=++this.#e,n=i.at(r%tl?0:r%tl**2?1:-1);return e.filter(o=>t(o)||Rt(o)===
 Rt(n[0]))}async#i(e){let t=this.holes.missing(e);this.holes.beginPull(e),(e.allowance||e.quietReactions&&this.link.catchesUp())&&
 (t=_(t,f(e.complete+1)));let i=t[0]?t[0].first-1:e.complete,r={timeline:e.id,after_seq_id:String(i),priority:gh[e.priority]};
 return t[0]?{...r,only:t.map(n=>({first:String(n.first),last:String(n.last)}))}:{...r,catch_up:await this.allowances.catchUpOf(
@@ -802,9 +802,9 @@ i.history);let r=new Map(i.timelines?.map(n=>[n.timeline?.timeline,n]));for(let 
 let a=r.get(o.id),d=this.ledger.change(o.id).floor;if(q(o))continue;if(await this.stream.raiseFloor(o,Math.max(m(a?.timeline?.
 first_seq_id),m(a?.cursor?.floor_seq_id))),u(a?.caught_up)>n.after){await this.#s(n,a);continue}let l=a?.messages??[];await this.
 stream.fill(o,l,a?.previous_digest);for(let c of l)await this.stream.take(o,{message:c});l.length===0&&o.floor===d&&!(a??
-i).has_more&&se(o)}for(let{t:n}of e)this.holes.endPull(n)}};var bh=256,sl=32,rl=8,yh=1e3,an=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}#e=new Set;#t=0;#i;reset(){
+i).has_more&&se(o)}for(let{t:n}of e)this.holes.endPull(n)}};var bh=256,il=32,sl=8,yh=1e3,an=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}#e=new Set;#t=0;#i;reset(){
 this.#e.clear(),this.#t=0,this.#i=void 0}opens({id:e,priority:t}){let i=t===k.OnScreen&&this.ledger.isConversation(e)&&!this.
-ledger.isFeed(e);return this.link.v2&&i&&(this.#e.has(e)||this.#e.size<sl)}lacks(e){let t=e.priority===k.Background;return e.
+ledger.isFeed(e);return this.link.v2&&i&&(this.#e.has(e)||this.#e.size<il)}lacks(e){let t=e.priority===k.Background;return e.
 unfollowable||e.allowance||t&&!this.channels.has(e)||Hi(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==
 t||e.withoutReactions!==this.#s(e):!t||!this.link.awaitsSync()&&!q(e)&&e.announced<=e.complete}#s(e){return!!e.quietReactions&&
 this.link.catchesUp()&&(e.priority!==k.OnScreen||this.opens(e))}#n(e){e.views.owedTo>e.views.toldTo&&ut(e),e.views.owedTo=
@@ -812,8 +812,8 @@ this.link.catchesUp()&&(e.priority!==k.OnScreen||this.opens(e))}#n(e){e.views.ow
 let t=e.fromNow?0:e.complete;return{timeline:e.id,after_seq_id:String(t),newest:e.fromNow,digest:t?e.digest:"",...e.withoutReactions&&
 {without_reactions:!0},...e.unwatched&&{background:!0}}}subscribe(e){let t=e.slice(0,bh);for(let i of t)i.subscribed=!0,
 this.#e.delete(i.id);this.link.ask("subscribe",{subscribe:{timelines:t.map(i=>this.#n(i))}},i=>{i.done||this.#d(t,i.problem)})}open(e=[],t=[]){
-if(e.length===0||this.#t>=rl)return!1;for(let i of t)this.link.unfollow(i);for(let i of e)this.#t<rl&&this.opens(i)&&this.#r(
-i);return!0}#r(e){e.subscribed=!0,this.#a();let t=this.link.unfollowed.splice(0,sl);for(let i of t)this.#e.delete(i);this.#e.
+if(e.length===0||this.#t>=sl)return!1;for(let i of t)this.link.unfollow(i);for(let i of e)this.#t<sl&&this.opens(i)&&this.#r(
+i);return!0}#r(e){e.subscribed=!0,this.#a();let t=this.link.unfollowed.splice(0,il);for(let i of t)this.#e.delete(i);this.#e.
 add(e.id),this.#t++,this.#i=void 0,this.link.ask("open",{open:{follow:this.#n(e),close:t}},({opened:i,problem:r})=>{if(this.#t--,
 i&&e.getsCounts&&this.ledger.change(e.id),i)return this.#o(e.id,i);this.#e.delete(e.id),this.link.unfollowed.push(...t),
 this.#d([e],r)})}#o(e,{marks:t=[],next_page_token:i,receipt_counts:r}){let n=o=>this.ledger.emit({kind:"news",frame:o});
@@ -854,7 +854,7 @@ assign(y,{at:r,reactions:c,replies:h,following:p}))}}}readBack(e,t,i,r,n){return
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
 void:[],reactions:[]},{gaps:c}=ie(e,t),h=ie(e,{}).gaps,p=new Map,y=new Set,x=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
 let{next:U}=l,de=w(c,U)??w(h,U)??w(e.views.void,U);if(de){l.next=a?de.last+1:de.first-1,F=0;continue}if(l.lacks===0&&!a||
-!w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,x),Fe=a?f(U,kh(e.intervals,U,je)):f(yd(
+!w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,x),Fe=a?f(U,kh(e.intervals,U,je)):f(bd(
 e.intervals,U,je),U),ze=await this.ledger.read(e,Fe);for(let fe of ze)p.set(u(fe),fe);let st=ze.some(ve)?await this.readSummaries(
 e,Fe):[];for(let fe of st)fe.replies.count>0&&y.add(fe.seq)}let A=p.get(U);if(A.revises?.expired||ve(A)&&!y.has(U)){l.void=
 O(l.void,R(U)),l.next+=o,x++;continue}let ee=cs(t,A),le=ee&&this.ledger.isMessage(A),qe=ee&&(be(A)||t.tag);if(!ee&&l.passed>=
@@ -865,12 +865,12 @@ readBack(e,{tag:t},f(n,i.last),1/0,1/0),a=o.messages.filter(d=>Ni(this.ledger,d)
 firstUnread:u(a[0])}}};function kh(s,e,t){for(let i of Se(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function da(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
 s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var xh=200,un=256,cn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
-let i=this.ledger.timelines.get(e);return i?.unread===0&&!i.markedUnread&&ta(i,i.read,Math.min(t,Re(i)))?void 0:this.ledger.
-change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,Re(i));i.mainOnly&&r>Math.max(i.threads?.read??
-i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(it.awaited),i.unsentRead=r,i.freshRead=!0),this.#i(
-i,t)}markMainRead(e,t){let i=this.#t(e,t);i&&(Fr(i),this.#i(i,t))}holdsRead(e){return $e(e)&&this.link.awaitsSync()&&(!this.
-link.paged||!!e.rewound||this.link.ahead.has(e.id))}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,i=Math.
-max(e.unsentRead??0,e.mainOnly?0:t);return{...i>0&&{read_seq_id:String(i)},...t>i&&{main_read_seq_id:String(t)}}}#i(e,t){
+let i=this.ledger.timelines.get(e);return i?.left&&i.leftAt||i?.unread===0&&!i.markedUnread&&ta(i,i.read,Math.min(t,Re(i)))?
+void 0:this.ledger.change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,Re(i));i.mainOnly&&r>Math.max(
+i.threads?.read??i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(it.awaited),i.unsentRead=r,i.freshRead=
+!0),this.#i(i,t)}markMainRead(e,t){let i=this.#t(e,t);i&&(Fr(i),this.#i(i,t))}holdsRead(e){return $e(e)&&this.link.awaitsSync()&&
+(!this.link.paged||!!e.rewound||this.link.ahead.has(e.id))}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,
+i=Math.max(e.unsentRead??0,e.mainOnly?0:t);return{...i>0&&{read_seq_id:String(i)},...t>i&&{main_read_seq_id:String(t)}}}#i(e,t){
 Math.min(t,Re(e))<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(it.awaited),e.read=Math.min(t,Re(e)),e.freshRead=
 !0,e.uncounted=!0,jr(e))}owesStored(e){return ta(e,e.delivered,e.complete)?!1:!q(e)&&!e.unackable&&e.complete>e.delivered&&
 this.ledger.acknowledges(e.id)}clear(e,t,i){return e.clearedIds=i.length>0?i:void 0,this.#s(e,Math.max(e.complete,u(e.newest),
@@ -901,19 +901,19 @@ Th(t,e,r,n),n&&this.#r(t);let d=t.threads?.unread&&(r.read_seq_id??r.floor_seq_i
 link.resync()}}}#r(e){e.lowers?e.dialog={...e.dialog,rewinds:(e.dialog?.rewinds??0)+1}:this.link.resync(),e.lowers=!1}#o(e){
 let t=this.ledger.change(e);!t||!this.ledger.mayHaveDialog(e)||(t.uncounted=!0,(!t.dialog?.exists||t.dialog.markedUnread&&
 t.unsent?.markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+xh,this.ledger.isDue(this.#e)?
-(this.#e=void 0,!0):!1}};function nl(s,e){e>s.read||(s.read=e-1,s.lowers=e<=s.readAcked,s.readAcked=Math.min(s.readAcked,
+(this.#e=void 0,!0):!1}};function rl(s,e){e>s.read||(s.read=e-1,s.lowers=e<=s.readAcked,s.readAcked=Math.min(s.readAcked,
 s.read),s.unsentRead&&=Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,Ri(s,{unreadFrom:e}),s.uncounted=!0)}function Th(s,e,t,i){
 let r=m(t.read_seq_id),n=m(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(m(t.delivered_seq_id),
 s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,m(t.
 main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads=
-{...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var _h=64,ol=32,Mh=1e4,hn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
+{...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var _h=64,nl=32,Mh=1e4,hn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
 0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===T.NoDoubt&&$e(e)&&!e.rewound&&
 !e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.length>0&&(this.#i||
 this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(h=>this.#r(h)??[]),n=t>=(this.#t[0]?.
 askAt??1/0),o=this.#i||n||e.some(h=>this.#n(h));this.link.reportAround(it.idle);let a=r.length>0&&this.#s(o||i.length>0),
 d=a?this.#o(r.slice(0,un)):{};(a||r.length===0)&&(this.link.progress=new Wi);let l=a&&r.length>un;l&&this.link.reportWithin(
 0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){let{unreported:t,reportAt:i}=this.
-link.progress;return this.#t.length>=ol?!1:e||t>=_h||this.ledger.isDue(i)}#n(e){let t=this.ledger.mayHaveDialog(e.id)&&(!e.
+link.progress;return this.#t.length>=nl?!1:e||t>=_h||this.ledger.isDue(i)}#n(e){let t=this.ledger.mayHaveDialog(e.id)&&(!e.
 dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&(e.stale||!!e.unsent||t||!!(e.unsentRead&&e.threads?.
 unread))}#r(e){let t=this.#t.flatMap(o=>o.marks.get(e)??[]).filter(o=>o.turn===e.turn),i=(o,a)=>t.every(d=>m(d.item[o])<
 a),r={};this.marks.owesStored(e)&&i("delivered_seq_id",e.complete)&&(r.delivered_seq_id=String(e.complete));let n=this.carriesRead(
@@ -921,7 +921,7 @@ e)?this.marks.readMarks(e):{};for(let o of["read_seq_id","main_read_seq_id"])n[o
 keys(r).length>0?{t:e,turn:e.turn,item:r}:void 0}#o(e){let t=++this.#e,i=this.ledger.now+Mh;this.#t.push({number:t,askAt:i,
 marks:new Map(e.map(n=>[n.t,n]))});let r=e.map(({t:n,item:{delivered_seq_id:o,...a}})=>({timeline:n.id,stored_seq_id:o,...a}));
 return{report:{number:String(t),marks:r}}}#a(e){if(this.link.busy.has("confirm"))return!1;this.#i=!1;let[t]=this.#t;return!!t&&
-(e||this.#t.length>=ol||this.ledger.isDue(t.askAt))}#d(e){this.link.ask("confirm",e,t=>{t.done||this.link.pause(t.problem)})}takeFailure(e){
+(e||this.#t.length>=nl||this.ledger.isDue(t.askAt))}#d(e){this.link.ask("confirm",e,t=>{t.done||this.link.pause(t.problem)})}takeFailure(e){
 let t=this.#t.find(i=>i.number===m(e.number));t&&(t.failed=e,e.problem&&(this.#t=this.#t.filter(i=>i!==t),this.link.reportWithin(
 0),this.link.doubtOutcome(e.problem),this.link.recover(e.problem)))}takeConfirmation(e){for(;this.#t[0]&&this.#t[0].number<=
 e;){let{marks:t,failed:i}=this.#t.shift();for(let r of t.values())r.item.delivered_seq_id&&this.marks.answered("ack stor\
@@ -933,12 +933,12 @@ n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){i
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Ur(e,Te(r),n),await this.index.changeSummary(e,Te(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ie(e,{tag:r});o.count?.count&&this.index.storeSelection(
 e,{...o,count:await this.index.shownCount(e,r,o.count)})}ys(e,r=>!t.includes(r)),Dt(e)}};var Os=s=>s.target||dt(s);async function Ss(s,e,t){if(!Os(t)||t.targetId||t.reason===V)return;let i=await s.shown(e,Os(t));
-i&&(t.targetId=i.message_id)}function al(s,e){if(s.target===0){s.attributes=di(s.attributes,u(e));return}s.target=u(e),s.
-expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=di(s.attributes,L(e)))}function dl(s,e){Ye(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function ll(s){return s.expiresAt?{expires_at:s.
-expiresAt}:{timer_seconds:s.timerSeconds}}function Gi(s,e){e&&(s.expiresAt=e,s.expiresMillis=Li(s.expiresMillis,D(e)))}function cl({
+i&&(t.targetId=i.message_id)}function ol(s,e){if(s.target===0){s.attributes=di(s.attributes,u(e));return}s.target=u(e),s.
+expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=di(s.attributes,L(e)))}function al(s,e){Ye(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function dl(s){return s.expiresAt?{expires_at:s.
+expiresAt}:{timer_seconds:s.timerSeconds}}function Gi(s,e){e&&(s.expiresAt=e,s.expiresMillis=Li(s.expiresMillis,D(e)))}function ll({
 append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||!t.timerSeconds?e?.expires_at:new Date(D(i)+1e3*t.timerSeconds).
-toISOString().slice(0,19)+i.slice(19)}function ul(s,e,t){!Ye(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?
-e.timerSeconds=0:e.timerSeconds=ci(s)||void 0)}var Oh=63,hl=s=>s?at(s):void 0,ml=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,fn=class{constructor(e){
+toISOString().slice(0,19)+i.slice(19)}function cl(s,e,t){!Ye(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?
+e.timerSeconds=0:e.timerSeconds=ci(s)||void 0)}var Oh=63,ul=s=>s?at(s):void 0,hl=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,fn=class{constructor(e){
 this.ledger=e;this.operations=[];this.found=new Set;this.#e=!1}#e;async load(){this.operations=await ne(this.ledger.store,
 "o","p");for(let e of this.operations){if(!this.ledger.timelines.has(e.timeline))throw St("an operation lacks its timeli\
 ne");this.found.add(e),e.state==="sending"&&Object.assign(e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;
@@ -959,13 +959,13 @@ Wo(e.order)),this.ledger.emit({kind:"removed",timeline:e.timeline,operation:{...
 state="unknown"),this.remove(e)}async echo(e,t){let i=this.operation(e.id,t.message_id);i&&i.state!=="sent"&&ss(i)&&i.target===
 u(t.revises)&&t.sender===(i.sender??this.ledger.reader)&&await this.#t(e,i,t),t.sender===this.ledger.reader&&!t.source&&
 this.recallWithdrawn(e,t.message_id,u(t)),this.forgetSent(e),i?.seqId===u(t)&&this.operations.includes(i)&&this.remove(i),
-this.#i(e,t)}async#t(e,t,i){let r=t.kind!=="append"||await la(t,i);!r&&(!t.editId||hl(i.client_time)!==hl(t.clientTime))||
+this.#i(e,t)}async#t(e,t,i){let r=t.kind!=="append"||await la(t,i);!r&&(!t.editId||ul(i.client_time)!==ul(t.clientTime))||
 (t.seqId=u(i),t.reason="",delete t.detail,Qe(t)&&ca(e),this.setState(t,"sent"),r||this.editAfter(t))}editAfter(e){if(this.
 operation(e.timeline,e.editId))return;let t={...e,kind:"edit",id:e.editId,target:e.seqId,targetId:e.id,clientTime:"",timerSeconds:void 0};
 this.ledger.config.overwritingEdits||(t.expectedRevision=this.#o(0,t)),this.enqueue(t)}recallWithdrawn(e,t,i){this.keep(
 e,t)&&this.enqueue({kind:"recall",id:`recall-${i}-${this.ledger.now}`,timeline:e.id,target:i,targetId:t})}keep(e,t){let i=!!e.
 withdrawn?.includes(t);return i&&(this.ledger.change(e.id).withdrawn=Xt(e.withdrawn,t)),i}#i(e,t){this.#s(e,t);for(let i of this.
-operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,al(i,t),i.reason===V?this.revive(i):
+operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,ol(i,t),i.reason===V?this.revive(i):
 this.setState(i,i.state))}#s(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==me||i.sender!==t.sender||(i.seqId=
 u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(e)}endLeaves(e,t){for(let i of this.
 operations)i.kind!=="leave"||i.timeline!==e||(i.joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),this.finish(i))}takeJoin(e,t,i){
@@ -984,13 +984,13 @@ ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Xt(r,t
 this.revive(i)}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t,i){
 let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p}=t,y={kind:r,id:n,timeline:o,
 target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p};return y.timerSeconds=t.timerSeconds??void 0,await Ss(
-this.ledger,e,y),dl(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){t?.silent&&(e.attributes={[he]:"",...e.attributes});
+this.ledger,e,y),al(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){t?.silent&&(e.attributes={[he]:"",...e.attributes});
 let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&n.target===e.target&&!n.reason);e.attributes={
 [Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&delete e.attributes[Ue];let r=m(t?.thread_seq_id)||
 L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=di(e.attributes,r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||
 (e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.ledger.shown(this.ledger.timelines.get(e.timeline),e.
-target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&ml(r,t));
-return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)!ml(e,t)||t.order<=e.order||t.state!==
+target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&hl(r,t));
+return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)!hl(e,t)||t.order<=e.order||t.state!==
 "queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.
 reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(Yo).at(-1)}#d(e){let t=this.ledger.
 mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.maybe:!this.ledger.account.token)&&
@@ -1023,7 +1023,7 @@ x=>dt(x)!==o.target||H(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.exp
 this.ledger,e)&&!bn(this.ledger,n))return;r<=i?this.recalls.push(await vn(this.ledger,t,r)):this.#i(e);return}let{type:a,
 payload:d,attributes:l}=e,c=ft(t,D(e.server_time)),h={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
 maybe:!0,restored:pn(t),expiresMillis:c};Gi(h,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
-reader){if(!this.ledger.account.former?.includes(p))return;h.sender=p,h.reason=me}if(r>i)ul(t,h,e),this.writes.push({...h,
+reader){if(!this.ledger.account.former?.includes(p))return;h.sender=p,h.reason=me}if(r>i)cl(t,h,e),this.writes.push({...h,
 clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...h,
 kind:"edit",id:y,target:r,expectedRevision:x})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
 this.ledger.reader&&(this.t.recalled=Zt(this.t.recalled,e.message_id))}async adapt(e){let{equal:t}=this,i=await this.ledger.
@@ -1056,22 +1056,22 @@ ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(
 ledger.read(e,f(1,t-1))).find(n=>D(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
 lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Je)}};var Rh=256;async function kn(s,e,t){let i=s.timelines.get(e);return(i?await s.read(i,f(Math.max(0,Re(i)-Rh)+1,Re(i))):[]).
 find(n=>n.message_id===t)}function xn(s,e){let t=e.kind==="edit"&&!e.target?s.operation(e.timeline,e.targetId):void 0;return t&&
-Ye(t)?t:void 0}function fl(s,e){return v(!!e,"targetId","must be the id of a message in the outbox, or among the newest \
-stored ones"),{...s,target:u(e)}}var pl=s=>Z({silent:he in s.attributes},s);async function gl(s,e,t){Object.assign(e,Z({},
+Ye(t)?t:void 0}function ml(s,e){return v(!!e,"targetId","must be the id of a message in the outbox, or among the newest \
+stored ones"),{...s,target:u(e)}}var fl=s=>Z({silent:he in s.attributes},s);async function pl(s,e,t){Object.assign(e,Z({},
 t)),ss(e)&&(e.editId=t.id),["",Je,me,V].includes(e.reason)?s.announce(e):await s.retry(e.timeline,e.id),e.state==="sent"&&
-s.editAfter(e)}function bl(s,e){let t=e?.metadata?.differs?.split(",").some(i=>i==="sender"||i==="client_time");return s.
-editId&&e?.title==="MESSAGE_ID_CONFLICT"&&!t?m(e.metadata?.seq_id):0}function yl(s,e,t){let i=ss(t)&&Mt(t)&&!t.sender&&t.
+s.editAfter(e)}function gl(s,e){let t=e?.metadata?.differs?.split(",").some(i=>i==="sender"||i==="client_time");return s.
+editId&&e?.title==="MESSAGE_ID_CONFLICT"&&!t?m(e.metadata?.seq_id):0}function bl(s,e,t){let i=ss(t)&&Mt(t)&&!t.sender&&t.
 timeline!==s.settings;if(e.discard(t),!i)return;let r=e.operation(t.timeline,t.editId);r&&e.discard(r);let n=s.change(t.
-timeline);n.withdrawn=Zt(n.withdrawn,t.id),t.state==="sent"&&e.recallWithdrawn(n,t.id,t.seqId)}var Dh=100;function wl(s,e){let{attributes:t}=J(s);return(s.type??"")===(e.type??"")&&(s.payload??"")===(e.payload??"")&&
-Object.entries(J(e).attributes??{}).every(([i,r])=>(t?.[i]??"")===r)}var vl=s=>Object.keys(J(s).attributes??{}).length,kl=(s,e)=>wl(
-s,e)&&vl(s)===vl(e);async function xl(s,e,t,i){let r=e.operation(i.timeline,i.id);if(r)return Ch(i,r);let{kind:n,clientTime:o}=i;
+timeline);n.withdrawn=Zt(n.withdrawn,t.id),t.state==="sent"&&e.recallWithdrawn(n,t.id,t.seqId)}var Dh=100;function vl(s,e){let{attributes:t}=J(s);return(s.type??"")===(e.type??"")&&(s.payload??"")===(e.payload??"")&&
+Object.entries(J(e).attributes??{}).every(([i,r])=>(t?.[i]??"")===r)}var yl=s=>Object.keys(J(s).attributes??{}).length,wl=(s,e)=>vl(
+s,e)&&yl(s)===yl(e);async function kl(s,e,t,i){let r=e.operation(i.timeline,i.id);if(r)return Ch(i,r);let{kind:n,clientTime:o}=i;
 if(n!=="append"||!o||s.clusterMillis(t)-D(o)<=Dh)return!1;let a=await kn(s,i.timeline,i.id);return a?.sender===s.reader&&
 la(i,a)}function Ch(s,e){return(e.target===(s.target??0)||ui(s)&&e.targetId===s.targetId)&&e.kind===s.kind&&e.clientTime===
-(s.clientTime??"")&&(s.kind==="edit"?wl:kl)(e,s)}function Tl(s,e,t){if(e.kind==="recall")return t==="REDACTED"||!!e.restored&&
+(s.clientTime??"")&&(s.kind==="edit"?vl:wl)(e,s)}function xl(s,e,t){if(e.kind==="recall")return t==="REDACTED"||!!e.restored&&
 t==="MESSAGE_NOT_FOUND";if(e.kind!=="leave")return t==="REDACTED"&&!!H(e);let i=s.timelines.get(e.timeline);return(!!s.account.
-quit?.includes(i.id)||!!i.left&&!!i.leftAt)&&(t==="PERMISSION_DENIED"||t==="TIMELINE_NOT_FOUND")}async function _l(s,e,t){
+quit?.includes(i.id)||!!i.left&&!!i.leftAt)&&(t==="PERMISSION_DENIED"||t==="TIMELINE_NOT_FOUND")}async function Tl(s,e,t){
 for(let i of e.operations){if(i.timeline!==t.id||i.kind!=="edit"||i.reason!==lt||i.adrift)continue;let r=await s.shown(t,
-i.target);r&&kl(r,i)&&e.finish(i)}}var Ah=8,Eh=16,Lh=131072,Ih=8192,Tn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}#e=new WeakMap;#t;sendOutbox(){
+i.target);r&&wl(r,i)&&e.finish(i)}}var Ah=8,Eh=16,Lh=131072,Ih=8192,Tn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}#e=new WeakMap;#t;sendOutbox(){
 this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===T.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!dr(
 this.ledger.account))return;let e=Ih;this.#i((t,i)=>{let r=Bt(i.payload)+te(i.type+Object.entries(i.attributes).flat().join(
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
@@ -1089,12 +1089,12 @@ e,-1),this.ledger.pending.add(e),a.problem||this.audiences.wrote(e,a)),u(a.appen
 t.id,u(a.append)),this.#l(t,a,t.editId!==n)});this.#e.set(t,o)}#d(e){if(e.kind==="leave")return{set_participants:{timeline:e.
 timeline,remove:[this.ledger.config.user]}};let t={timeline:e.timeline,message_id:e.id,sender:e.sender??this.ledger.reader},
 i={type:e.type,payload:e.payload,attributes:e.attributes};if(e.kind==="append"){let o=e.clientTime&&{client_time:e.clientTime},
-a=ll(e);return{append:{...t,...i,...o,...a,fan_out:{recipients:!0}}}}let r=e.kind==="edit"?{content:i}:{redact:!0},n=e.expectedRevision!==
+a=dl(e);return{append:{...t,...i,...o,...a,fan_out:{recipients:!0}}}}let r=e.kind==="edit"?{content:i}:{redact:!0},n=e.expectedRevision!==
 void 0&&{expected_revision:String(e.expectedRevision)};return{revise:{...t,seq_id:String(e.target),...r,...n}}}#l(e,t,i){
-let{append:r,revise:n,set_participants:o,problem:a}=t;if(e.state!=="sending")return;let d=bl(e,a),l=d||u(r??n);if(o)this.
-ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(Tl(this.ledger,e,a?.title))this.outbox.finish(e);else if(e.kind===
+let{append:r,revise:n,set_participants:o,problem:a}=t;if(e.state!=="sending")return;let d=gl(e,a),l=d||u(r??n);if(o)this.
+ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(xl(this.ledger,e,a?.title))this.outbox.finish(e);else if(e.kind===
 "append"&&e.expiresAt&&a?.title==="REDACTED")this.outbox.remove(e);else if(l>0){let c=this.ledger.change(e.timeline);e.seqId=
-l,c.announced=Math.max(c.announced,l),Gi(e,cl(t,e)),this.outbox.setState(e,"sent"),(i||d)&&this.outbox.editAfter(e),this.
+l,c.announced=Math.max(c.announced,l),Gi(e,ll(t,e)),this.outbox.setState(e,"sent"),(i||d)&&this.outbox.editAfter(e),this.
 outbox.forgetSent(c)}else this.link.wasHeldBack(a)?(e.attempts--,this.link.recover(a),this.outbox.requeue(e)):I(a)?(e.maybe||=
 !a||Ht(a),e.kind==="leave"&&this.link.doubtOutcome(a),this.link.pauseOutbox(a),this.outbox.requeue(e)):i?this.outbox.requeue(
 e):(a?.title===lt&&this.ledger.change(e.timeline),e.maybe&&=a?.title!=="MESSAGE_ID_CONFLICT"&&a?.title!==lt,a?.detail&&(e.
@@ -1108,31 +1108,29 @@ l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await thi
 get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/jh)+1;for(let[d,l]of o.entries())(d%a===0||d===o.length-
 1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(d),digest:l}))}#i(e,t){let i=m(t.
 equal_to_seq_id),r=Math.max(1,m(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:m(t.differs_at_seq_id)},o=this.#e.
-get(e),a=n.first!==o?.first||n.last!==o.last,d=Se(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=ua(e,t)&&a&&d.length>
+get(e),a=n.first!==o?.first||n.last!==o.last,d=Se(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=_l(e,t)&&a&&d.length>
 0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,complete:r,turn:n}=e;this.link.
 ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==n||this.ledger.change(e.id).complete!==
 r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.title==="TIMELINE_NOT_FOUND";!o&&
 !d&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=this.link.failedFor(e,a):(!o||!this.#i(e,o))&&await this.#s(e,o,d,i)})}async#s(e,t,i,r){
-if(e.id===this.ledger.inbox&&e.doubt===T.Restored){let n=t?ua(e,t):i,o=m(t?.timeline?.first_seq_id),a=m(t?.equal_to_seq_id),
-d=Math.max(a,o>=e.floor?o-1:0);await this.#o(e,a,n?d:e.complete)}i?await this.#r(e,r):t?await this.#n(e,t,r):await this.
-stream.raiseFloor(e,e.complete+2),e.doubt===T.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.rewindTags(e,m(
-t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){let r=m(t.timeline?.
-first_seq_id),n=m(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.fromNow)return;let o=m(
-t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,ua(e,t)){let a=w(e.intervals,
-e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);let c=Math.min(Math.max(
-o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});let h=await this.
-restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,h)}else
-e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,
-e.complete)&&(e.digest=""),e.doubt===T.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),Lt(
-e),Fh(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.
-holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#r(e,t){
-await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t,i){let r=D((await this.ledger.get(
-e,t))?.server_time)||1;for(let n of this.ledger.timelines.values()){let o=n.left&&n.leftAt||1/0;n.doubt!==T.Restored||this.
-ledger.isFeed(n.id)||o<=t||(this.ledger.change(n.id).leftAt=void 0,o>i&&(n.lostAfterMillis=Math.min(r,n.lostAfterMillis??
-r)))}this.link.relist()}};function ua(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<
-s.complete}function Fh(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,
-s.floor=Math.max(s.floor,s.clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiding||(s.hiddenAt=
-void 0)}var Uh=9223372036854,Nh=1024,Bh=100,Mn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
+e.id===this.ledger.inbox&&e.doubt===T.Restored&&await this.#o(e,m(t?.equal_to_seq_id)),i?await this.#r(e,r):t?await this.#n(
+e,t,r):await this.stream.raiseFloor(e,e.complete+2),e.doubt===T.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.
+rewindTags(e,m(t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){
+let r=m(t.timeline?.first_seq_id),n=m(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.
+fromNow)return;let o=m(t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,_l(e,
+t)){let a=w(e.intervals,e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);
+let c=Math.min(Math.max(o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,
+to:c});let h=await this.restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.
+restore.repeat(e,h)}else e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));
+e.complete>0&&!w(e.intervals,e.complete)&&(e.digest=""),e.doubt===T.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(
+e,e.complete),Lt(e),Fh(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===
+i&&(this.holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#r(e,t){
+await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t){let i=D((await this.ledger.get(
+e,t))?.server_time)||1;for(let r of this.ledger.timelines.values()){let n=r.left&&r.leftAt||1/0;r.doubt!==T.Restored||this.
+ledger.isFeed(r.id)||n<=t||(this.ledger.change(r.id).leftAt=void 0,r.lostAfterMillis=Math.min(i,r.lostAfterMillis??i))}this.
+link.relist()}};function _l(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<s.complete}
+function Fh(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=
+Math.max(s.floor,s.clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiding||(s.hiddenAt=void 0)}var Uh=9223372036854,Nh=1024,Bh=100,Mn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
 this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.now))}unsentAfter(e,t){let i=this.ledger.timelines.
 get(e),r=t.mutedUntilMillis??0;v(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"timeline","must be a conversation that the \
 user has"),v(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
@@ -1292,7 +1290,7 @@ for(let e of this.holes.held.splice(0))await this.drain(e)}async drain(e){let t=
 (i=this.holes.takeNext(e,t));)this.ledger.change(e.id),await this.#i(e,i);this.holes.unpark(e,e.complete)}async#i(e,{message:t,
 derived:i}){let r=u(t)>e.complete+1?t.gap?.digest:e.digest;if(!(r&&await Qt(r,t))){if(i)return;if(r)return this.ledger.damaged(
 e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(e.id)&&this.#t(e,t),e.complete=u(t),e.digest=t.digest??
-"",await this.ledger.put(e,t),this.ledger.isWithheld(t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),Ud(
+"",await this.ledger.put(e,t),this.ledger.isWithheld(t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),Fd(
 this.ledger,e,t),await this.index.noteTags(e,t),await this.outbox.echo(e,t),!await this.takeEffect(e,t))return;await this.
 restore.recallAgain(e,t);let n=this.ledger.timelines.get(t.source?.timeline??"");n?.listed&&!n.subscribed&&this.link.resync(),
 !t.silent&&!ct(e,t)&&(e.activityMillis=Math.max(e.activityMillis,D(t.server_time))),this.ledger.emit({kind:"arrived",timeline:e.
@@ -1312,12 +1310,12 @@ max(e.announced,i.last),e.digest="",this.outbox.forgetSent(e),await this.drain(e
 o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(q(e)||!w(e.wanted,a)||w(e.intervals,a)||this.
 holes.wasRevised(e,a))){if(!await this.ledger.fitsBetween(e,o,i)){this.ledger.damaged(e,a);break}await this.ledger.put(e,
 o),a===e.complete&&(e.digest=o.digest??""),await this.outbox.echo(e,o),r=O(r,f(a,a))}}for(let n of r)this.ledger.emit({kind:"\
-loaded",timeline:e.id,from:n.first,to:n.last})}async#n(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??{};if(!od(
+loaded",timeline:e.id,from:n.first,to:n.last})}async#n(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??{};if(!nd(
 t)||this.ledger.isFeed(t))return;this.link.resync();let n=this.ledger.change(t),o=D(e.server_time);if(i==="joined"){this.
 outbox.takeJoin(t,o,n?.left),this.ledger.setQuit(t,!1),await this.#a(i,e,n);let a=this.ledger.timelines.get(t);a.dialog=
 {...a.dialog,joinedMillis:Math.max(a.dialog?.joinedMillis??0,o)}}else if(i==="changed")await this.#a(i,e,n);else if(i===
 "removed"){if(this.outbox.endLeaves(t,o),n?.left||this.ledger.emit({kind:"left",timeline:t}),!n)return;await this.depart(
-n,(n.dialog?.joinedMillis??0)>o),n.leftAt=u(e),zd(n,e.attributes),ra(n,r),await this.#o(n,e)}else i==="retention"?n?.left&&
+n,(n.dialog?.joinedMillis??0)>o),n.leftAt=u(e),Vd(n,e.attributes),ra(n,r),await this.#o(n,e)}else i==="retention"?n?.left&&
 ra(n,r):i==="cleared"?n&&await this.#o(n,e):i==="deleted"&&await this.#r(t,o,n)}async#r(e,t,i){if(i?.dialog?.exists&&(i.
 dialog.joinedMillis??0)>t){if(!q(i)){i.audience=void 0;return}this.link.relist()}if(!i)return this.ledger.emit({kind:"de\
 leted",timeline:e,from:0});await this.resets.vanished(i,i.announced,!i.left),await this.depart(i)}async#o(e,{attributes:t={}}){
@@ -1335,7 +1333,7 @@ if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.id});let{cle
 e,!0),Object.assign(e,{cleared:t,hiding:i}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=
 t,e.announced=Math.max(e.announced,t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(
 e)}async dropUnreached(e){let t=(e.unreached??0)>e.complete;e.left&&t&&Ui(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.
-max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}};var Zh=200,ha=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",jn=class{constructor(e,t,i,r,n){this.ledger=
+max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}};var Zh=200,ua=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",jn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}pullPages(e){if(this.ledger.isFeed(e.id))for(let t of e.views.pages.
 splice(0))tt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.
 postponed=[]);for(let a of i){if(!t.views.postponed.includes(ps(a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(Mi(n)){
@@ -1359,7 +1357,7 @@ let n=this.ledger.known(e);if(!n)return;let o=m(t),{asking:a,reacted:d,toldTo:l}
 toldTo=Math.max(l,o),r&&(ut(n),n.untold=O(n.untold,f(n.complete+1,o)));let h=this.outbox.operations.filter(p=>p.timeline===
 n.id&&!p.reason);for(let p of i){let y=u(p);y>n.complete?n.untold=O(n.untold,R(y)):c||h.some(x=>H(x)?.target===y)?ut(n,R(
 y)):(a.summaries=_(a.summaries,R(y)),await this.index.takeReactions(n,p,o))}}#s(e){let{wished:t}=e.views,i=[...t.tags].slice(
-0,ha),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<ha;a++)r.push(a);r.length<ha&&(e.views.countAt=
+0,ua),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<ua;a++)r.push(a);r.length<ua&&(e.views.countAt=
 this.ledger.now+Zh),e.views.asking=ye(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
 map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??[],m(o.
 last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ie(e,a),count:Ms(a)}),e.views.wished.tags.delete(
@@ -1370,7 +1368,7 @@ ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(O,l.summa
 this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(j(e),Te(t.tag)+1),n=this.#t(e,t),o=Math.min(
 i||t.last||n,n),a=await this.#i(e,t,f(r,o)),d=i?await this.#s(e,t,f(Math.max(r,o+1),e.complete)):rm,l=[...a.pages,...d.pages],
 c=t.optimistic?this.outbox.operations:[],h=[...a.messages,...d.messages].map(A=>us(A,c)),p=Math.min(i,e.announced)>e.complete&&
-!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&_d(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),x=h.filter(
+!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&Td(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),x=h.filter(
 A=>this.blocks.has(A.sender)).map(u),F={timeline:e.saved,messages:h,pending:y.map(A=>({...A})),loading:l.length>0||p,older:a.
 more,...i>0&&{newer:d.more},...x.length>0&&{blocked:x}};e.views.void=[...a.reactions,...d.reactions].reduce(O,e.views.void);
 let U=nm(e,d.void.reduce(O,a.void));U>0&&l.length===0&&this.#n(e)&&l.push({...t,...f(Math.max(r,U-ql),U)});let de=!!e.withheld.
@@ -1417,12 +1415,12 @@ o)}}var Bl=16,am=4096,Wl=s=>xe(s).replace(/\+/g,"-").replace(/\//g,"_").replace(
 te(`${s.account.saltKey}
 ${e.timeline}
 ${e.id}`)),i={...e.attributes,[$t]:Wl(t.subarray(0,Bl))};return te(Object.entries(i).flat().join("")).length>am?e:{...e,
-attributes:i}}async function Gl(s,e,t,i){let{ledger:r,outbox:n}=s;if(ui(t)&&!xn(n,t)&&(t=fl(t,await i(()=>kn(r,t.timeline,t.targetId)))),
-t.kind==="edit"&&!t.replace){let o=await i(()=>Vl(s,t));t=Nl(t,o&&us(o,n.operations))}if(dd(t),!await i(()=>xl(r,n,e,t))){
+attributes:i}}async function Gl(s,e,t,i){let{ledger:r,outbox:n}=s;if(ui(t)&&!xn(n,t)&&(t=ml(t,await i(()=>kn(r,t.timeline,t.targetId)))),
+t.kind==="edit"&&!t.replace){let o=await i(()=>Vl(s,t));t=Nl(t,o&&us(o,n.operations))}if(ad(t),!await i(()=>kl(r,n,e,t))){
 if(n.operation(t.timeline,t.id))throw new M("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return t}}
 async function $l(s,e,t,i){s.outbox.keep(e,t.id);let r=await s.outbox.prepare(e,t,await Vl(s,t)),n=i&&t.kind!=="leave"?await Hl(
-s.ledger,r):r,o=xn(s.outbox,t);o?await gl(s.outbox,o,n):s.outbox.enqueue(n)}async function Vl({ledger:s,outbox:e},t){let[
-i,r]=[s.timelines.get(t.timeline),xn(e,t)];return r?pl(r):i&&t.kind==="edit"?s.shown(i,t.target??0):void 0}function zl(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
+s.ledger,r):r,o=xn(s.outbox,t);o?await pl(s.outbox,o,n):s.outbox.enqueue(n)}async function Vl({ledger:s,outbox:e},t){let[
+i,r]=[s.timelines.get(t.timeline),xn(e,t)];return r?fl(r):i&&t.kind==="edit"?s.shown(i,t.target??0):void 0}function zl(s){let e=[...s.ledger.timelines.values()].filter(n=>!n.left&&!n.refused),t=s.outbox.operations.some(n=>!n.reason&&
 n.state!=="sent"&&!n.adrift),i=n=>!n.refused&&!n.unackable&&!!n.left&&s.marks.clearsByUpdate(n),r=[...s.ledger.timelines.
 values()].some(i);return{listLoaded:!!(s.ledger.account.listed||s.ledger.account.token),caughtUp:s.link.up&&s.link.hasWholeInbox()&&
 s.dialogs.isCurrent()&&!e.some(dm),sent:!t&&!r&&!s.blocks.hasUnsent()&&!e.some(lm)}}function dm(s){return s.priority>k.Background&&
@@ -1430,7 +1428,7 @@ s.dialogs.isCurrent()&&!e.some(dm),sent:!t&&!r&&!s.blocks.hasUnsent()&&!e.some(l
 let e=s.unsent??s.unsentTags??s.unsentFollows;return $e(s)||!!s.hiding&&!s.unackable||!!e&&!s.unsettable}var cm=32;function Kl(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||W(i.id,r.id));s.allowances.
 allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announced>i.complete&&s.allowances.awaitsList(
 i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(y,x)=>{!x||i.refused||i.left&&y!=="clear"||(a=
-!0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===T.NoDoubt;d("verify",!l);let c=$d(s.ledger,
+!0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===T.NoDoubt;d("verify",!l);let c=Gd(s.ledger,
 i);d(s.subscriptions.opens(i)?"open":"subscribe",l&&!c&&!o&&s.subscriptions.lacks(i)),d("unsubscribe",(i.priority===k.Background||
 Hi(i))&&i.subscribed&&!r);let h=l&&(c||i.stale&&!$e(i)||!!i.joinedMillis);a||=h,d("count",h&&(!i.joinedMillis||s.link.hasWholeInbox())),
 d("pull",!n&&!q(i)&&(i.announced>i.complete||Et(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
@@ -1454,27 +1452,27 @@ live&&!s.link.busy.has("count")&&s.dialogs.mayList()&&s.dialogs.list(),t("count"
 hreads"),s.link.v2&&s.reports.report(e.get("report"))}function Ql(s){if(s.copies.ask(),s.dialogs.greet(),s.copies.unsure||
 !s.ledger.out.frames[0].sync_dialogs&&s.ledger.account.history)return;let e=Kl(s),t=e.get("subscribe")?.filter(i=>i.fromNow||
 !Ce(s.ledger,i));t?.length&&s.subscriptions.subscribe(t.slice(0,cm)),s.subscriptions.open(e.get("open")),s.pages.askViews(
-e.get("select")??[])}var ma=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,Un=s=>typeof s=="string",Wn=s=>typeof s=="function",Ae=[
+e.get("select")??[])}var ha=(s,e)=>Object.prototype.toString.call(e)===`[object ${s}]`,Un=s=>typeof s=="string",Wn=s=>typeof s=="function",Ae=[
 "a string",Un],Ee=["true or false",s=>typeof s=="boolean"],oe=["a number, and not negative",s=>typeof s=="number"&&s>=0],
-Nn=["a function",Wn],Bn={type:Ae,payload:["a string or a Uint8Array",s=>Un(s)||ma("Uint8Array",s)],attributes:["a plain \
-object of strings",s=>ma("Object",s)&&Object.values(s).every(Un)],silent:Ee,merge:Ee,replace:Ee,timerSeconds:oe,tags:["a\
+Nn=["a function",Wn],Bn={type:Ae,payload:["a string or a Uint8Array",s=>Un(s)||ha("Uint8Array",s)],attributes:["a plain \
+object of strings",s=>ha("Object",s)&&Object.values(s).every(Un)],silent:Ee,merge:Ee,replace:Ee,timerSeconds:oe,tags:["a\
 n array of strings",s=>Array.isArray(s)&&s.every(Un)]},Yl={...Bn,kind:Ae,timeline:Ae,id:Ae,target:oe,clientTime:Ae,expectedRevision:oe,
 targetId:Ae},um={muted:Ee,mutedUntilMillis:oe,pinned:Ee,markedUnread:Ee,attributes:Bn.attributes,notificationLevel:[li.join(
 " or "),s=>li.includes(s)]},hm={tag:Ae,withoutReplies:Ee,last:oe,count:oe,around:oe,after:oe,optimistic:Ee},mm={first:oe,
 last:oe},Xl={user:Ae,device:Ae,conversations:Ae,maxAttempts:oe,maxAgeMillis:oe,maxBehind:oe,migrations:["an array of fun\
 ctions",s=>Array.isArray(s)&&s.every(Wn)],overwritingEdits:Ee,withoutPushes:Ee,dial:Nn,token:Nn,appVersion:Ae,onEvent:Nn,
-adoptCopy:Ee,maxStoreBytes:oe,offline:Ee};function pt(s,e,t,i=[]){v(ma("Object",e),s,"must be an object");let r=e,n=Object.
+adoptCopy:Ee,maxStoreBytes:oe,offline:Ee};function pt(s,e,t,i=[]){v(ha("Object",e),s,"must be an object");let r=e,n=Object.
 keys(t);for(let o of Object.keys(r))v(n.includes(o),o,`is no field of ${s}, which has ${n.join(", ")}`);for(let[o,[a,d]]of Object.
 entries(t)){let l=r[o]===void 0||r[o]===null;v(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var Ds=s=>pt("the content",s,Yl);
 function Zl(s){pt("the submission",s,Yl,["kind","timeline"])}function Cs(s,e){pt("the update",s,um,e)}function ec(s){if(pt(
 "the view",s,hm,["count"]),X("last",s.last??0),X("count",s.count),X("around",s.around??0),X("after",s.after??0),v(!s.around||
 !s.last,"around","must not go with last"),!s.tag)return;Wt("tag",[s.tag]);let e=!ai(s.tag)&&!s.withoutReplies;v(e,"tag",
-"must not be that of a reaction, or go with withoutReplies")}var fa=s=>pt("the interval",s,mm,["first","last"]);function tc(s){
+"must not be that of a reaction, or go with withoutReplies")}var ma=s=>pt("the interval",s,mm,["first","last"]);function tc(s){
 pt("the options",s,{...Xl,store:["a Store",t=>["scan","commit"].every(i=>Wn(Object(t)[i]))]},["user","device","dial","st\
 ore"])}function ic(s){pt("the options",s,{...Xl,name:Ae,store:Nn},["user","device","dial"])}function sc(s){pt("the optio\
 ns",s,{timeoutMillis:oe,signal:["an AbortSignal",t=>Wn(Object(t).addEventListener)]})}function Hn(s,e){pt("the watch",{presence:s,
 receipts:e},{presence:Bn.tags,receipts:Bn.tags},["presence","receipts"]),s.forEach(ns),e.forEach(Xe),v(!e.some(t=>t.startsWith(
-"presence/")),"receipts","must not begin with presence/")}var As=Symbol("spread");var $i=class s{#e;constructor(e){this.#e=e}static async open(e,t){ad(t);let i=`${t.user}#${t.device}`,r=await hd(e,i,t.migrations??
+"presence/")),"receipts","must not begin with presence/")}var As=Symbol("spread");var $i=class s{#e;constructor(e){this.#e=e}static async open(e,t){od(t);let i=`${t.user}#${t.device}`,r=await ud(e,i,t.migrations??
 [],t.adoptCopy),n=jl(new Nr(t,e,r));return await n.ledger.load(),await n.outbox.load(),await n.blocks.load(),n.copies.load(),
 new s(n)}[As](){return this.#e.link.spread(),this}get inbox(){return this.#e.ledger.inbox}get clockOffset(){return this.#e.
 ledger.account.offsetMillis??0}isFeed(e){return this.#e.ledger.isFeed(e)}isMessage(e){return this.#e.ledger.isMessage(e)}stats(){
@@ -1501,7 +1499,7 @@ imeline","must be a conversation of the user with collapsed threads"),X("root",i
 the SeqId of a message"),this.#s(e,t,o=>oa(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,i),this.#o(e,r=>r.
 blocks.set(t,i))}async markTagRead(e,t,i,r){return Wt("tag",[i]),this.#i(e,t,r,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){
 return X("seq",i),v(i>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,({ledger:r})=>this.
-timeline(t).left?Di(r,t,Me):nl(r.change(t),i))}async updateDialog(e,t,i){Cs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(
+timeline(t).left?Di(r,t,Me):rl(r.change(t),i))}async updateDialog(e,t,i){Cs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(
 e,t,n=>{n.unsent=r,Ri(n,{settings:zt({},i)})})}async clear(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.
 change(t),!1,i.outbox.waiting(t)))}async hide(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.change(t),!0,
 i.outbox.waiting(t)))}async forget(e,t){return this.#n(t),this.#s(e,t,i=>this.#e.resets.forget(i))}async evict(e,t){let i=this.#e.
@@ -1511,7 +1509,7 @@ return this.#s(e,t,n=>{n.consumed===i&&(n.consumed=Math.min(r,n.complete))})}asy
 this.#e,e,t,n=>this.#r(n));return this.#o(e,async n=>{if(!r)return;let o=n.ledger.timelines.get(t.timeline)??await n.ledger.
 create(t.timeline,0);n.settings.replaceMute(r);let a=t.kind==="append"?L(t):0;Kt(o,a)===!1&&oa(n.ledger.change(o.id),a,!0),
 await $l(n,o,r,i)})}retry(e,t,i){return this.#o(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#o(e,r=>{let n=r.outbox.
-operation(t,i);n&&yl(r.ledger,r.outbox,n)})}#t(e,t,i){return this.#o(e,r=>this.timeline(t)?i(r):Di(r.ledger,t,"UNKNOWN_T\
+operation(t,i);n&&bl(r.ledger,r.outbox,n)})}#t(e,t,i){return this.#o(e,r=>this.timeline(t)?i(r):Di(r.ledger,t,"UNKNOWN_T\
 IMELINE"))}#i(e,t,i,r){return X("seq",i),i>0?this.#t(e,t,r):this.#o(e,r)}#s(e,t,i){return this.#o(e,r=>{let n=r.ledger.change(
 t);return n&&i(n)})}#n(e){v(!this.isFeed(e),"timeline","must not be one that the device always follows")}async#r(e){if(this.
 failed)throw this.failed;try{return await e()}catch(t){throw this.failed=Y(t,"STORE")}}#o(e,t,i=Jl){let r=this.#e;return this.#r(
@@ -1519,18 +1517,18 @@ async()=>{r.ledger.begin(e);let n=r.copies.adopt();n&&r.resets.forget(n),await t
 review(),await El(r.ledger),await r.expiry.reviewLifetimes(),await r.space.review(),r.outbox.takeMuteChange()&&r.settings.
 outdate(),r.settings.reviewMutes();for(let o of[...r.ledger.touched].sort((a,d)=>W(a.id,d.id)))await fm(r,o);return r.outbox.
 expire(),r.outbox.takeMuteChange()&&r.settings.outdate(),r.settings.wake(),r.link.up&&await i(r),r.link.fence(),r.ledger.
-commit()})}};async function pa(s,e,t){s.ledger.timelines.has(e)||((await s.ledger.create(e,0)).fromNow=t),s.ledger.timelines.
+commit()})}};async function fa(s,e,t){s.ledger.timelines.has(e)||((await s.ledger.create(e,0)).fromNow=t),s.ledger.timelines.
 get(e).priority===k.Background&&(s.ledger.change(e).priority=k.Followed)}async function fm(s,e){if((s.ledger.timelines.get(
 e.id)??e)!==e||(s.ledger.out.changed.push(e.id),!s.ledger.timelines.has(e.id)))return;await s.catchUps.skipBlindly(e),await s.
 stream.dropUnreached(e),e.clearedIds&&!q(e)&&await s.marks.clearArrived(e,s.outbox.waiting(e.id)),s.ledger.storePreview(
-e),e.floor!==e.saved?.floor&&Dt(e),await Wd(s.ledger,e),await s.threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.
-newest?.sender)||void 0,s.outbox.forgetSent(e),await _l(s.ledger,s.outbox,e),e.left&&s.resets.settleLeft(e),e.stale&&=!s.
+e),e.floor!==e.saved?.floor&&Dt(e),await Bd(s.ledger,e),await s.threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.
+newest?.sender)||void 0,s.outbox.forgetSent(e),await Tl(s.ledger,s.outbox,e),e.left&&s.resets.settleLeft(e),e.stale&&=!s.
 ledger.isFeed(e.id),!e.saved&&s.ledger.account.forgotten?.includes(e.id)&&(s.link.setForgotten(e.id,!1),s.link.relist()),
 s.settings.settleDialog(e);let t=e.saved?.unread??0;e.unread!==t&&s.ledger.emit({kind:"unread",timeline:e.id,from:t,to:e.
 unread}),s.holes.settle(e),await Sl(s.ledger.store,e,s.ledger.writtenIn(e)),s.ledger.save(e),s.ledger.pending.add(e)}async function rc(s,e){
 nc(s),s.link.connect(e),s.subscriptions.reset(),s.channels.reset(),s.marks.reset(),s.reports.reset(),s.ledger.hasDialog.
-clear(),s.ledger.unknownSources.clear(),await pa(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||(await pa(s,s.ledger.
-deviceInbox,!1),await pa(s,ji,!0));for(let t of s.ledger.timelines.values())Object.assign(t,ws),s.holes.endPull(t),s.ledger.
+clear(),s.ledger.unknownSources.clear(),await fa(s,s.ledger.inbox,!0),s.ledger.config.withoutPushes||(await fa(s,s.ledger.
+deviceInbox,!1),await fa(s,ji,!0));for(let t of s.ledger.timelines.values())Object.assign(t,ws),s.holes.endPull(t),s.ledger.
 pending.add(t);s.dialogs.beginListing()}function nc(s){s.link.up=!1,s.audiences.disconnect(),s.outbox.disconnect()}var Gn=class s{constructor(e,t,i){this.options=e;this.disk=t;this.replica=i;this.queued=Promise.resolve();this.#e=!!t.readOnly,
 this.#n()}#e;#t;static async open(e){let t=new Sr(e.store);return new s(e,t,await oc(t,e))}take(e){let t=this.queued.then(
 ()=>this.failed?Promise.reject(this.failed):e());return this.queued=t.catch(()=>this.#i()),t}fail(e){this.failed||(this.
@@ -1549,7 +1547,7 @@ watch(i),call:i=>this.#O(i),shownChanged:()=>this.#F(),overlayChanged:i=>this.#i
 i)}),this.#t=new pr(e,{connected:i=>this.#q(i),frame:i=>this.#K(i),watched:(i,r)=>r?this.#B({kind:"refused",timeline:"",
 reason:r.title}):this.#n.watching(i),measured:i=>this.#G(i),disconnected:()=>this.#j(),statusChanged:()=>this.#C(),suspending:()=>this.#R(
 (i,r)=>i.flush(r,!0))})}#e;#t;#i;#s;#n;#r;#o=new Or;#a={listLoaded:!1,caughtUp:!1,readOnly:!1,clockOffset:0,clockError:0};#d;#l;#c;#h=new Mr;#u;#f;#y=!1;#v=0;#p=0;static async open(e){
-await td();let t=await Gn.open(e).catch(r=>Promise.reject(Y(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#D()).catch(
+await ed();let t=await Gn.open(e).catch(r=>Promise.reject(Y(r,"STORE"))),i=new s(e,t);if(await t.take(()=>i.#D()).catch(
 r=>t.fail(Y(r,"STORE"))),t.failed)throw t.failed;return i}get#m(){return this.#e.replica}get status(){let{status:e}=this.#t;
 return{...e,...this.#a,caughtUp:this.#a.caughtUp&&e.phase==="online"}}get clockOffset(){return this.#m.clockOffset}get offline(){
 return!this.#t.wanted}#g={submit:e=>this.#b((t,i)=>t.submit(i,e,{salted:!0})),submitTimed:e=>this.#g.submit(e),submitMerging:e=>this.#g.
@@ -1566,7 +1564,7 @@ i,[e,t]);for(let n of r)this.#B({kind:"news",frame:{presence:n}})},search:e=>thi
 e):this.#O(e),setOnline:async e=>{if(!e)return this.#T(()=>this.#t.setOnline(!1));this.#t.setOnline(!0),this.#e.disk.readOnly&&
 await this.#e.recover()},stats:async()=>this.#m.stats(),messages:(e,t)=>this.#E(()=>this.#m.messages(e,t)).then(i=>i.filter(
 r=>this.#m.isMessage(r)).map(J)),logout:()=>this.close().then(()=>fi(this.options.store))};run(e,...t){return this.#u?this.#u.
-then(()=>this.run(e,...t)):this.#g[e](...t)}observe(e,t,i){if(Td(e))return Xi(()=>this.#n.observe(e,t),i);if(e.of!=="syn\
+then(()=>this.run(e,...t)):this.#g[e](...t)}observe(e,t,i){if(xd(e))return Xi(()=>this.#n.observe(e,t),i);if(e.of!=="syn\
 ced")return this.#i.add(e,t);let r={resolve:t,reject:i??xt};return this.#$(r).catch(r.reject),this.#o.add(r)}consume(e,t){
 this.#s.handlers.set(e,t),this.#m.keepUnconsumed(e),this.#P(async()=>this.#H(this.#m.timelines().map(i=>i.id)))}leave(e){
 this.#n.watch(e,[[],[]]),this.#P(()=>this.#r.apply(this.#r.priorities.leave(e)))}close(e=()=>this.#w()){return this.#u?this.#u.
@@ -1604,7 +1602,7 @@ this.#n.sent(d);this.#h.send(this.#d,i,this.#e.queued),this.#m.awaitsConfirmatio
 this.#B(d);this.#H(n),this.#n.shown.all.size+this.#r.priorities.beneath.size>0&&this.#F(),(this.#d?.alive&&!this.#a.caughtUp||
 this.#o.waiting)&&this.#P(()=>this.#V(t))}#N(e){if(clearTimeout(this.#c),e===void 0)return;let t=Math.min(Math.max(0,e-this.#M()),
 2**31-1);this.#c=setTimeout(()=>this.#R((i,r)=>i.tick(r)),t)}#B(e){if(this.#e.disk.readOnly)return;this.#n.take(e);let{onEvent:t}=this.
-options;t&&queueMicrotask(()=>t(vd(e)))}#H(e){if(!this.#e.disk.readOnly)for(let t of e)this.#s.wake(t,this.#m.timeline(t))}};
+options;t&&queueMicrotask(()=>t(yd(e)))}#H(e){if(!this.#e.disk.readOnly)for(let t of e)this.#s.wake(t,this.#m.timeline(t))}};
 function Es(){}var $n=class s{#e;#t;#i=new cr;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
 tc(e);let t=i=>Vi.open({...e,offline:i});return new s(e.user,new gi(await t(e.offline),t,e.store))}async send(e,t){return Ds(
 t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return Ds(i),this.submit({...i,kind:"edit",timeline:e,
@@ -1614,11 +1612,11 @@ react",e,t,i)}async#s(e,t,i,r){return X("seq",i),Ne("key",r,64),this.send(t,{typ
 return this.submit({kind:"leave",timeline:e})}set(e,t){return this.send(this.settings,{type:e,payload:t})}prepare(e){Zl(
 e);let t=e.kind==="append"?new Date(Date.now()+this.#t.clockOffset).toISOString():"";return{...e,id:e.id||ni(),clientTime:e.
 clientTime||t}}async submit(e){let t=this.prepare(e),i=t.replace||t.kind==="edit"&&t.merge===!1,r=t.merge||t.kind==="edi\
-t"&&!i,n=r&&(t.payload??null)===null?void 0:xe(t.payload??""),o=pd(t);return t.kind==="append"&&!(he in o)&&this.#i.reset(
+t"&&!i,n=r&&(t.payload??null)===null?void 0:xe(t.payload??""),o=fd(t);return t.kind==="append"&&!(he in o)&&this.#i.reset(
 t.timeline),await this.#t.run("submit",{...t,payload:n,attributes:o,merge:r,replace:i}),t.id}retry(e,t){return this.#t.run(
 "retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}async follow(e,t){Xe(e);let i=Object.values(k).includes(t)&&
 e!==this.inbox;return v(i,"priority","must be 0 to 2, and not be given for the inbox"),this.#t.run("follow",e,t)}async load(e,t){
-return fa(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("markRead",e,t)}markMainRead(e,t){return this.#t.run(
+return ma(t),this.#t.run("load",e,t)}markRead(e,t){return this.#t.run("markRead",e,t)}markMainRead(e,t){return this.#t.run(
 "markMainRead",e,t)}followThread(e,t){return this.#t.run("setFollowing",e,t,!0)}leaveThread(e,t){return this.#t.run("set\
 Following",e,t,!1)}block(e){return this.#t.run("setBlocked",e,!0)}unblock(e){return this.#t.run("setBlocked",e,!1)}markTagRead(e,t,i){
 return this.#t.run("markTagRead",e,t,i)}markUnread(e,t){return this.#t.run("markUnread",e,t)}async updateDialog(e,t){return Cs(
@@ -1631,10 +1629,10 @@ updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.
 e,t),this.#t.run("watch",[...e],[...t])}async call(e){return Bo(e),this.#t.run("call",e)}async search(e){return Bo({search:e}),
 this.#t.run("search",e)}async setTyping(e,t){Xe(e),v(typeof t=="boolean","typing","must be true or false");let i=this.#i.
 next(e,t);i&&await this.signal(e,i).catch(r=>{if(this.#i.reset(e),r.reason!=="OFFLINE")throw r})}async signal(e,t,i=""){
-Ds({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:xe(i)};ld(e,t,r.payload),await this.#t.run("ca\
-ll",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}async sync(e={}){return sc(e),Rd(this.#t,e)}async suspend(){
+Ds({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:xe(i)};dd(e,t,r.payload),await this.#t.run("ca\
+ll",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}async sync(e={}){return sc(e),Pd(this.#t,e)}async suspend(){
 return this.#t.suspend()}async resume(){return this.#t.resume()}stats(){return this.#t.run("stats")}async messages(e,t){
-return t!==void 0&&fa(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
+return t!==void 0&&ma(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
 observe({of:"outbox"},e)}timelines(e){return this.#t.observe({of:"timelines"},e)}threads(e){return this.timelines(t=>e(t.
 flatMap(i=>i.unreadThreads??[]).sort((i,r)=>r.activityMillis-i.activityMillis)))}blocks(e){return this.#t.observe({of:"b\
 locks"},e)}totals(e){return this.#t.observe({of:"timelines",totals:!0},t=>e(t))}window(e,t,i,r){return X("last",t),X("co\
@@ -1676,29 +1674,29 @@ ollowAgain";r.run(l,...h?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(ot
 "stopped"&&await this.#i.options.store.scan("","").catch(()=>{})};this.#s=this.#s.then(i).then(()=>t(e))}#l(e){let t=this.#e.
 get(e);if(t)return t;let i={observations:new Map};this.#e.set(e,i);let r=()=>{this.#e.delete(e),i.observations.forEach(n=>n()),
 this.#i.leave(e)};return this.#c(e,this.term.over,r).catch(()=>{}),i}#c(e,t,i){return navigator.locks.request(`${this.host.
-name}/${e}`,{signal:t},i)}};var ya="records",ac=0,dc=s=>[s];async function wa(s,e){let t=new va(s,e);return await t.open(),{async scan(i,r){if(r<i)return[];let n=IDBKeyRange.bound(
+name}/${e}`,{signal:t},i)}};var ba="records",ac=0,dc=s=>[s];async function va(s,e){let t=new ya(s,e);return await t.open(),{async scan(i,r){if(r<i)return[];let n=IDBKeyRange.bound(
 i,r),[o,a]=await t.transact("readonly",l=>[l.getAllKeys(n),l.getAll(n)]),d=a.result;return o.result.map((l,c)=>[l,d[c]])},
 commit:i=>t.transact("readwrite",r=>{for(let[n,o]of i.deletes)n<=o&&r.delete(IDBKeyRange.bound(n,o));for(let[n,o]of i.puts)
-r.put(o,n)}),close:()=>t.end()}}var ga=()=>new M("STORE","the browser has cleared the local store"),ym=["InvalidStateErr\
-or","AbortError","UnknownError"],va=class{constructor(e,t){this.name=e;this.term=t}#e;#t;#i;#s;async open(){try{if(this.#t=
+r.put(o,n)}),close:()=>t.end()}}var pa=()=>new M("STORE","the browser has cleared the local store"),ym=["InvalidStateErr\
+or","AbortError","UnknownError"],ya=class{constructor(e,t){this.name=e;this.term=t}#e;#t;#i;#s;async open(){try{if(this.#t=
 await this.#r(),!this.term)return;let{rivals:e}=this.term;await this.#o("readwrite",t=>{t.delete(IDBKeyRange.lowerBound(
 []));for(let i of e)t.put("",dc(i))})}catch(e){throw this.end(Y(e,"STORE"))}}end(e=new M("STORE","the local store is clo\
 sed")){return this.#e?.close(),this.#s??=e}transact(e,t){return this.#o(e,t).catch(async i=>{if(this.#s||!ym.includes(i?.
 name))throw i;return await(this.#i??=this.#n().finally(()=>this.#i=void 0)),this.#o(e,t)}).catch(i=>Promise.reject(this.#s??
-Y(i,"STORE")))}async#n(){this.#e.close(),await this.#r()!==this.#t&&this.end(ga())}async#r(){let e=pe(globalThis.indexedDB,
+Y(i,"STORE")))}async#n(){this.#e.close(),await this.#r()!==this.#t&&this.end(pa())}async#r(){let e=pe(globalThis.indexedDB,
 "IndexedDB","pass a store of your own").open(this.name,1),t=await new Promise((i,r)=>{e.onupgradeneeded=()=>{if(!this.#e)
-return void e.result.createObjectStore(ya).put(Math.random(),ac);this.end(ga()),e.transaction.abort()},e.onsuccess=()=>i(
+return void e.result.createObjectStore(ba).put(Math.random(),ac);this.end(pa()),e.transaction.abort()},e.onsuccess=()=>i(
 e.result),e.onerror=()=>r(e.error?.name==="VersionError"?this.end(or()):e.error)});t.onversionchange=({newVersion:i})=>this.
-end(i===null?ga():or());try{return(await ba(t,"readonly",i=>i.get(ac))).result}finally{this.#e=t,this.#s&&t.close()}}async#o(e,t){
-let{term:i}=this;if(this.#s||i?.over.aborted)throw this.end();if(!i)return ba(this.#e,e,t);let r=dc(i.id),n;try{let o=await ba(
+end(i===null?pa():or());try{return(await ga(t,"readonly",i=>i.get(ac))).result}finally{this.#e=t,this.#s&&t.close()}}async#o(e,t){
+let{term:i}=this;if(this.#s||i?.over.aborted)throw this.end();if(!i)return ga(this.#e,e,t);let r=dc(i.id),n;try{let o=await ga(
 this.#e,e,a=>(e==="readonly"?n=a.count(r):(a.add("",r),a.delete(r)),t(a)));if(!n?.result)return o}catch(o){if(o.name!=="\
-ConstraintError")throw o}throw i.end(),this.end()}};function ba(s,e,t){return new Promise((i,r)=>{let n=s.transaction(ya,
-e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(ya));n.oncomplete=
-()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}async function Ta(s){pe(globalThis.navigator?.locks,"navigator.locks","use Device.open"),pe(globalThis.BroadcastChannel,
-"BroadcastChannel","use Device.open"),ic(s);let e=async i=>{let r=new xa({...s,offline:i});return await r.opened,r},t=new gi(
+ConstraintError")throw o}throw i.end(),this.end()}};function ga(s,e,t){return new Promise((i,r)=>{let n=s.transaction(ba,
+e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(ba));n.oncomplete=
+()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}async function xa(s){pe(globalThis.navigator?.locks,"navigator.locks","use Device.open"),pe(globalThis.BroadcastChannel,
+"BroadcastChannel","use Device.open"),ic(s);let e=async i=>{let r=new ka({...s,offline:i});return await r.opened,r},t=new gi(
 await e(s.offline),e);return vm(t,cc(s)),new $n(s.user,t)}var cc=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function vm(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
-tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var lc=1e3,wm=2,ka=6,xa=class{constructor(e){this.options=e;this.#e=
+tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var lc=1e3,wm=2,wa=6,ka=class{constructor(e){this.options=e;this.#e=
 ni();this.#s=new AbortController;this.#r=new Map;this.#o=new Map;this.#d=0;this.#h=0;this.#u=!1;this.#f=Date.now();this.
 status=mi;this.#y=new pi;this.#t=cc(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
 this.#a=new zn(this.#t,!e.store,t,i=>this.#I(i)),this.#n=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=
@@ -1712,7 +1710,7 @@ aborted?this.#D(r):this.#u&&e.of==="status"&&queueMicrotask(()=>this.#k(r,this.s
 this.#w({is:"unsubscribe",from:this.#e,to:this.#l,id:r})}}consume(e,t){this.#o.set(e,t),this.#c?.consume(e,t)}async close(){
 this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#O(ke());this.#c?await this.#c.close(e):e(),await this.#n}async#p(){
 await this.#n,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ke();let t=await(this.options.
-store??wa)(this.#t);await fi(t).finally(()=>t.close?.())})}#m(e){let t=++this.#d;return this.#r.set(t,e),this.#l&&this.#g(
+store??va)(this.#t);await fi(t).finally(()=>t.close?.())})}#m(e){let t=++this.#d;return this.#r.set(t,e),this.#l&&this.#g(
 t,e),t}#g(e,{request:t}){this.#w({is:"request",from:this.#e,to:this.#l,id:e,request:t})}#w(e){this.#s.signal.aborted||((!e.
 to||e.to!==this.#e&&e.to!==this.#c?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#T(e)))}#T(e){if(!this.#s.signal.
 aborted&&(this.#c?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&this.#j(
@@ -1726,19 +1724,19 @@ delete(e),!i||r?.repeated&&i.reason==="MESSAGE_ID_CONFLICT"?r?.resolve(t):r?.rej
 signal.aborted){this.#s.abort(e),this.#i.close();for(let t of this.#r.keys())this.#D(t)}}#D(e){let{request:t,reject:i}=this.#r.
 get(e),r=this.#s.signal.reason,n={...this.status,phase:"failed",caughtUp:!1,error:ot(r)};"query"in t&&t.query.of==="stat\
 us"&&queueMicrotask(()=>this.#k(e,n)),("command"in t||t.query.of==="synced")&&i?.(r)}async#I(e){let t={...this.options,offline:this.
-offline},i=this.#t,r=()=>t.store?.(i)??wa(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#w.
-bind(this)};this.#c=new Kn(n,e),await this.#c.run()}#q(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>ka*lc;
+offline},i=this.#t,r=()=>t.store?.(i)??va(i,e),n={id:this.#e,name:i,options:t,consumers:this.#o,openStore:r,say:this.#w.
+bind(this)};this.#c=new Kn(n,e),await this.#c.run()}#q(){if(this.#s.signal.aborted)return;let e=Date.now()-this.#f>wa*lc;
 if(this.#f=Date.now(),e&&this.#l&&this.#l!==this.#c?.term.id&&this.#_(this.#l),++this.#h%wm===0&&this.#w({is:"who",from:this.#e}),
-!(this.#h<ka)){if(!this.#u){this.#u=!0;let t=ot(z("the tab that holds the store does not answer"));this.#C({...this.status,
-phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#h>=ka).catch(()=>{})}}#j(e){this.#h=0,!(e!==this.#l||
+!(this.#h<wa)){if(!this.#u){this.#u=!0;let t=ot(z("the tab that holds the store does not answer"));this.#C({...this.status,
+phase:"connecting",caughtUp:!1,error:t})}this.#a.takeOver(()=>this.#h>=wa).catch(()=>{})}}#j(e){this.#h=0,!(e!==this.#l||
 !this.#u)&&(this.#u=!1,this.#_(e))}#C(e){for(let[t,{request:i}]of this.#r)"query"in i&&i.query.of==="status"&&queueMicrotask(
-()=>this.#k(t,e))}};var jt=(s,e)=>({cause:s,text:e,retry:!1}),qt=(s,e)=>({cause:s,text:e,retry:!0}),_a=jt("gone","The message or the convers\
+()=>this.#k(t,e))}};var jt=(s,e)=>({cause:s,text:e,retry:!1}),qt=(s,e)=>({cause:s,text:e,retry:!0}),Ta=jt("gone","The message or the convers\
 ation no longer exists."),uc=qt("unreachable","The server could not be reached."),hc=qt("storage","This device has no ro\
-om to store it."),mc=jt("storage","The data on this device cannot be read."),Ma=jt("signed-out","You are signed out."),km=new Map(
+om to store it."),mc=jt("storage","The data on this device cannot be read."),_a=jt("signed-out","You are signed out."),km=new Map(
 Object.entries({PERMISSION_DENIED:jt("not-allowed","You are not allowed to do this here."),REFUSED:qt("refused","This wa\
-s not accepted."),INVALID_ARGUMENT:jt("invalid","This is too large, or not allowed in this form."),REDACTED:_a,MESSAGE_NOT_FOUND:_a,
-TIMELINE_NOT_FOUND:_a,GAVE_UP:uc,OFFLINE:uc,STORE:hc,READ_ONLY:hc,CORRUPT:mc,NEWER:mc,UNAUTHENTICATED:Ma,CREDENTIALS_ENDED:Ma,
-SIGNED_OUT:Ma,[lt]:qt("conflict","The message was changed meanwhile."),[V]:jt("lost","The server has lost the message th\
+s not accepted."),INVALID_ARGUMENT:jt("invalid","This is too large, or not allowed in this form."),REDACTED:Ta,MESSAGE_NOT_FOUND:Ta,
+TIMELINE_NOT_FOUND:Ta,GAVE_UP:uc,OFFLINE:uc,STORE:hc,READ_ONLY:hc,CORRUPT:mc,NEWER:mc,UNAUTHENTICATED:_a,CREDENTIALS_ENDED:_a,
+SIGNED_OUT:_a,[lt]:qt("conflict","The message was changed meanwhile."),[V]:jt("lost","The server has lost the message th\
 at this refers to."),[me]:qt("inherited","This device was restored from a backup, in which this was not yet sent."),[Me]:qt(
 "outdated","A newer change has overtaken this."),[Je]:qt("participants-changed","The server was restored, and the member\
 s may have changed.")}));function Ft({reason:s,detail:e},t){let i=km.get(s)??qt("other","Something went wrong.");return s===
@@ -1746,24 +1744,24 @@ s may have changed.")}));function Ft({reason:s,detail:e},t){let i=km.get(s)??qt(
 "reader"?jt("read-only","You can only read this conversation."):t?.direct?{...i,text:"This cannot be delivered."}:i}function Jn(s){let e=s.shift(),t=(e.hello?21e3:16e4)-JSON.stringify(e).length,i=[];for(;s.length>0&&i.length<60;){let{history:r,
 ...n}=s[0];if(t-=JSON.stringify(s[0]).length+1,t<0||n.report||r&&(!e.hello||i.length>0))break;s.shift(),r&&(e={...e,history:r}),
 e.report&&e.id===void 0?e={...e,id:"0",...n}:i.push(n)}return JSON.stringify(i.length>0?{...e,frames:i}:e)}function Ls({
-frames:s,...e}){return s?.length?s.flatMap(Ls):[e]}var Oa="tidemark.v1.json",fc="tidemark.v2.json",xm="tidemark.credit";function Sa(s,e=pe(globalThis.WebSocket,"WebSocket",
-"pass one")){let t=e===globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[fc,Oa,xm]:Oa,r=n=>{try{return new e(n,
-i)}catch(o){if(!t)throw o;return new e(n,Oa)}};return hr(s,(n,o)=>Tm(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function Tm(s,e){
+frames:s,...e}){return s?.length?s.flatMap(Ls):[e]}var Ma="tidemark.v1.json",fc="tidemark.v2.json",xm="tidemark.credit";function Oa(s,e=pe(globalThis.WebSocket,"WebSocket",
+"pass one")){let t=e===globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[fc,Ma,xm]:Ma,r=n=>{try{return new e(n,
+i)}catch(o){if(!t)throw o;return new e(n,Ma)}};return hr(s,(n,o)=>Tm(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function Tm(s,e){
 let t=[],i=!1,r,n=()=>{for(;t.length>0;)s.send(r?Jn(t):JSON.stringify(t.shift()))},o=d=>e.closed(d),a=async()=>{s.protocol===
 fc&&(r=yi.get(t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.
 addEventListener("open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of Ls(JSON.parse(String(
 d))))l.checkpoint?s.send(JSON.stringify({checkpoint:l.checkpoint})):e.frame(l)}catch(l){o(l)}}),s.addEventListener("erro\
 r",()=>o(z("the WebSocket has failed"))),s.addEventListener("close",()=>o(z("the WebSocket was closed"))),{send(d){t.push(
-d),i&&(r?t.length===1&&Promise.resolve().then(n).catch(o):n())},close:()=>s.close()}}var _m=16384,Mm=3e4,Pa=({token:s})=>s?{Authorization:"Bearer "+s}:{};function Is(s,e,t,i){let r={...Pa(e),"Content-Type":"\
+d),i&&(r?t.length===1&&Promise.resolve().then(n).catch(o):n())},close:()=>s.close()}}var _m=16384,Mm=3e4,Sa=({token:s})=>s?{Authorization:"Bearer "+s}:{};function Is(s,e,t,i){let r={...Sa(e),"Content-Type":"\
 application/x-ndjson"};return fetch(s,{method:"POST",headers:r,body:t,credentials:"include",...i})}function Qn(s,e,t){return new Promise(
 (i,r)=>{let n=Date.now(),o=setTimeout(()=>{s.ranOut(),r(z("the gateway is silent"))},s.allows(Mm,e));t.then(i,r).then(()=>{
-clearTimeout(o),s.waited(Date.now()-n)})})}var Ra=s=>!!s.headers.get("Content-Type")?.startsWith("application/problem+js\
+clearTimeout(o),s.waited(Date.now()-n)})})}var Pa=s=>!!s.headers.get("Content-Type")?.startsWith("application/problem+js\
 on");function pc(s){if(s.closed.aborted)throw z();let e={stop:new AbortController,heard:Date.now(),tell:s.tell};return s.
 streams.add(e),e.stop.signal.addEventListener("abort",()=>s.streams.delete(e)),e}function Yn(s){for(let e of s.streams)e.
 stop.abort()}function gc({following:s},{subscribe:e,unsubscribe:t}){for(let i of e?.timelines??[])s.set(i.timeline,i);t&&
 s.delete(t)}function bc({following:s},{messages:e,head:t,trimmed:i,caught_up:r,ended:n}){s.delete(n?.metadata?.timeline??
 "");let o=e?.messages?.at(-1),a=o??t??i??r,d=s.get(a?.timeline??"");if(!d||r&&!d.newest)return;let l=u(a)-(i?1:0);s.set(
-d.timeline,{timeline:d.timeline,after_seq_id:String(l),digest:o?.digest})}async function qs(s){if(Ra(s))return s.json();
+d.timeline,{timeline:d.timeline,after_seq_id:String(l),digest:o?.digest})}async function qs(s){if(Pa(s))return s.json();
 throw Xn(s)}var Xn=s=>z(`the gateway's address has answered with status ${s.status}`);async function Zn(s,e,t){let{signal:i}=e.
 stop,r=s.body.getReader(),n=new TextDecoder;try{for(let o="";!i.aborted;){let{done:a,value:d}=await r.read();if(a)throw z(
 "the event stream has ended");e.heard=Date.now();let l=(o+n.decode(d,{stream:!0})).split(`
@@ -1806,7 +1804,7 @@ now(),this.#o.send(e);if(!i.ok)return this.listener.frame({goodbye:await qs(i)})
 "stream"&&(this.#s=`${this.gateway}/v1/frames?stream=${d.id}`),a!=="frame")return;let l=Ls(d);l.some(c=>c.welcome&&c.id===
 e.id)&&(r=r.then(t)),r=r.then(()=>l.forEach(c=>this.#l(c))).catch(c=>this.listener.closed(c))},o=a=>n("frame",a);await Zn(
 i,{stop:this.#e,heard:0,tell:o},n).finally(()=>r)}async#d(e){let t=this.gateway+"/v1/session/events?credit",i={signal:this.#e.
-signal},r=await Is(t,this.#i,JSON.stringify(e),i).catch(()=>{});if(!r||r.ok||Ra(r)&&![404,405].includes(r.status))return r;
+signal},r=await Is(t,this.#i,JSON.stringify(e),i).catch(()=>{});if(!r||r.ok||Pa(r)&&![404,405].includes(r.status))return r;
 await r.arrayBuffer()}#l(e){if(e.checkpoint)return this.send({checkpoint:e.checkpoint});if(e.goodbye?.title==="RENEWAL")
 return this.listener.closed(new et);this.#r&&e.id===this.#r.id&&(e.welcome&&(this.#i={...this.#i,token:this.#r.renew}),this.#r=
 void 0,this.#c()),this.listener.frame(e)}#c(){if(this.#n)return;this.#n=!0;let e=async()=>{for(;this.#t.length>0&&!this.#r&&
@@ -1814,8 +1812,8 @@ void 0,this.#c()),this.listener.frame(e)}#c(){if(this.#n)return;this.#n=!0;let e
 let e=[...this.#t],t=Jn(this.#t);e.length-=this.#t.length,this.#r=e.find(a=>a.renew);let i={signal:this.#e.signal,keepalive:!!e[0].
 report&&t.length<=Pm},r=await Qn(this.patience,t.length,Is(this.#s,this.#i,t,i));if(r.ok)return;let n=await qs(r),o={title:Pt,
 status:409,retry_after_millis:1e3};for(let{id:a,append:d,accept_echo:l}of[...e,...this.#t])d&&l&&this.listener.frame({id:a,
-problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Ca(s){let e=!1,t=new bi;return hr(s,(i,r)=>{let n=()=>new Da(i,r,t);return e?(e=!1,n()):new io(i,r,t,{now:n,next:()=>e=
-!0})})}var wc=9e4,Da=class{constructor(e,t,i){this.listener=t;this.patience=i;this.pongTime=15e3;this.clockStep=1e3;this.#e=
+problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Da(s){let e=!1,t=new bi;return hr(s,(i,r)=>{let n=()=>new Ra(i,r,t);return e?(e=!1,n()):new io(i,r,t,{now:n,next:()=>e=
+!0})})}var wc=9e4,Ra=class{constructor(e,t,i){this.listener=t;this.patience=i;this.pongTime=15e3;this.clockStep=1e3;this.#e=
 new AbortController;this.#s=Promise.resolve();this.#n=!1;this.#r=wc;this.#t={gateway:e,closed:this.#e.signal,hello:{},watch:{},
 following:new Map,streams:new Set,tell:r=>t.frame(r),fail:r=>t.closed(r),reopenSoon:()=>this.#a()},this.#i=new eo(this.#t)}#e;#t;#i;#s;#n;#r;send(e){
 let t=r=>r.problem?.status===401&&!e.renew,i=r=>this.listener.frame(t(r)?{goodbye:r.problem}:{...r,id:e.id});e.ping?this.#h().
@@ -1824,7 +1822,7 @@ this.#s=this.#s.then(async()=>{this.#e.signal.aborted||await Qn(this.patience,t,
 (this.#n=!0,this.#o(()=>(this.#n=!1,this.#i.reopen())))}async#d(e){let{hello:t,subscribe:i,unsubscribe:r,watch:n,renew:o}=e;
 return t?this.#l(t):i||r||n||o?this.#i.change(e):await this.#i.call(e)??(await this.#c(e))[0]}async#l(e){this.#t.hello=e;
 let t=await this.#i.open();return this.#r=Math.max(wc,3*(t.welcome?.heartbeat_millis??0)),t}#c(e){return vc(this.#t.gateway,
-e,Pa(this.#t.hello),this.#e.signal)}async#h(){[...this.#t.streams].some(n=>Date.now()-n.heard>this.#r)&&this.#a();let e=this.#t.
+e,Sa(this.#t.hello),this.#e.signal)}async#h(){[...this.#t.streams].some(n=>Date.now()-n.heard>this.#r)&&this.#a();let e=this.#t.
 hello.user,[{problem:t},i]=await this.#c({list_cursors:{reader:e,timelines:["inbox/"+e]}});if(t?.status===401)return{problem:t};
 let r=String(Date.parse(i??"")||0);return{pong:{cluster_available:(t?.status??0)<500,clock_millis:r}}}};async function Fs(s,e,t){let i=t?{Authorization:"Bearer "+t}:void 0,r=e&&{method:"POST",headers:i,body:JSON.stringify(e),
 signal:AbortSignal.timeout(2e4)},n=await fetch("api/"+s,r).catch(()=>{});if(n?.ok)return n.json();if(n?.status===401)throw new nt(
@@ -1849,11 +1847,11 @@ ro.selectNode(ae.body));var e=ro.createContextualFragment(s);return e.childNodes
 "body");return e.innerHTML=s,e.childNodes[0]}function jm(s){return s=s.trim(),Am?Lm(s):Em?Im(s):qm(s)}function no(s,e){var t=s.
 nodeName,i=e.nodeName,r,n;return t===i?!0:(r=t.charCodeAt(0),n=i.charCodeAt(0),r<=90&&n>=97?t===i.toUpperCase():n<=90&&r>=
 97?i===t.toUpperCase():!1)}function Fm(s,e){return!e||e===Cm?ae.createElement(s):ae.createElementNS(e,s)}function Um(s,e){
-for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function Aa(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
+for(var t=s.firstChild;t;){var i=t.nextSibling;e.appendChild(t),t=i}return e}function Ca(s,e,t){s[t]!==e[t]&&(s[t]=e[t],
 s[t]?s.setAttribute(t,""):s.removeAttribute(t))}var _c={OPTION:function(s,e){var t=s.parentNode;if(t){var i=t.nodeName.toUpperCase();
 i==="OPTGROUP"&&(t=t.parentNode,i=t&&t.nodeName.toUpperCase()),i==="SELECT"&&!t.hasAttribute("multiple")&&(s.hasAttribute(
-"selected")&&!e.selected&&(s.setAttribute("selected","selected"),s.removeAttribute("selected")),t.selectedIndex=-1)}Aa(s,
-e,"selected")},INPUT:function(s,e){Aa(s,e,"checked"),Aa(s,e,"disabled"),s.value!==e.value&&(s.value=e.value),e.hasAttribute(
+"selected")&&!e.selected&&(s.setAttribute("selected","selected"),s.removeAttribute("selected")),t.selectedIndex=-1)}Ca(s,
+e,"selected")},INPUT:function(s,e){Ca(s,e,"checked"),Ca(s,e,"disabled"),s.value!==e.value&&(s.value=e.value),e.hasAttribute(
 "value")||s.removeAttribute("value")},TEXTAREA:function(s,e){var t=e.value;s.value!==t&&(s.value=t);var i=s.firstChild;if(i){
 var r=i.nodeValue;if(r==t||!t&&r==s.placeholder)return;i.nodeValue=t}},SELECT:function(s,e){if(!e.hasAttribute("multiple")){
 for(var t=-1,i=0,r=s.firstChild,n,o;r;)if(o=r.nodeName&&r.nodeName.toUpperCase(),o==="OPTGROUP")n=r,r=n.firstChild,r||(r=
@@ -1876,8 +1874,8 @@ N;){if(ri=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=$s,N=ri;continue e}rt=d
 E.nodeType&&(Vs===Ns?(si?si!==rt&&((wt=ee[si])?ri===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
 !1):rt&&(kt=!1),kt=kt!==!1&&no(N,E),kt&&Ke(N,E)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
 kt){E=$s,N=ri;continue e}rt?qe(rt):Fe(N,S,!0),N=ri}if(si&&(wt=ee[si])&&no(wt,E))K||de(S,wt),Ke(wt,E);else{var Eo=l(E);Eo!==
-!1&&(Eo&&(E=Eo),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ri}fe(S,N,rt);var Za=_c[S.nodeName];
-Za&&Za(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?no(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
+!1&&(Eo&&(E=Eo),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ri}fe(S,N,rt);var Xa=_c[S.nodeName];
+Xa&&Xa(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?no(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
 Q=i;else if(vt===Oc||vt===Sc){if(ii===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)x(t);else{
 if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,A),le)for(var Co=0,yu=le.length;Co<yu;Co++){var Ao=ee[le[Co]];Ao&&Fe(Ao,
 Ao.parentNode,!1)}}return!A&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
@@ -1891,7 +1889,7 @@ e(i.dataset)})}function Bs({reason:s,message:e}){return s&&s!=="SIGNED_OUT"?Ft({
 let t=s.querySelectorAll("button");t.forEach(i=>i.disabled=!0);try{await e(),g(s,".error").textContent=""}catch(i){g(s,"\
 .error").textContent=Bs(i)}t.forEach(i=>i.disabled=!1)}function oo(s,e){s.onsubmit=t=>{t.preventDefault(),Ws(s,()=>e(i=>String(
 new FormData(s).get(i)??"").trim()))}}function ao(s,e){return e.dataset.colour=String([...s].reduce((t,i)=>(t*31+i.codePointAt(
-0))%1009,0)%6),e}var Hs="service:chat",Ea=Hs+"#bot",$=s=>s===Ea?"Chat bot":C(s).replace(/^user:/,"");var zi=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
+0))%1009,0)%6),e}var Hs="service:chat",Aa=Hs+"#bot",$=s=>s===Aa?"Chat bot":C(s).replace(/^user:/,"");var zi=class{constructor(e,t,i){this.account=e;this.id=t;this.filters=i}account;id;filters;windows=[];#e={around:0,count:0,
 after:0,optimistic:!0};#t=new Set;#i=[];get isOpen(){return this.#i.length>0}get anchored(){return this.#e.around>0}get loading(){
 return this.#t.size>0}get hasNewer(){return!!this.windows.at(-1)?.newer}open(e){if(this.isOpen&&e===this.#e.around)return;
 let t=e?50/2:0;this.windows=this.filters.map(()=>{}),this.#s({around:e,count:50-t,after:t})}older(){this.#s({count:this.#e.
@@ -1899,19 +1897,19 @@ count+50})}newer(){this.#s({after:this.#e.after+50})}joinEnd(){!this.anchored||t
 count:Math.max(50,this.windows.at(-1).messages.length),after:0})}close(){this.#i.splice(0).forEach(e=>e()),this.windows=
 []}#s(e){let{device:t,changed:i}=this.account;Object.assign(this.#e,e),this.#t=new Set(this.filters),this.#i.forEach(r=>r()),
 this.#i=this.filters.map((r,n)=>t.view(this.id,{...r,...this.#e},o=>{this.windows[n]=o,o.loading?this.#t.add(r):this.#t.
-delete(r),i()})),i()}};var lo={recalled:!0,text:"Message removed",attributes:{},tags:[]},Hm={...lo,text:"This message has disappeared"},La={...lo,
+delete(r),i()})),i()}};var lo={recalled:!0,text:"Message removed",attributes:{},tags:[]},Hm={...lo,text:"This message has disappeared"},Ea={...lo,
 text:"Message of a blocked user"},Gm=s=>!!H(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Ki=s=>s.type!=="react\
 ion"&&s.type!=="about"&&!Gm(s);function co(s){return{id:s.message_id,seq:u(s),sender:$(s.sender),text:Tt(s),time:new Date(
-s.client_time??s.server_time??Date.now()),attributes:s.attributes??{},edited:s.sender!==Ea&&!!(s.revision??s.attributes?.
-edited),tags:ue(s),root:L(s),notice:s.sender===Hs,...s.revision?.redacted&&lo,...s.revision?.expired&&Hm}}function Ia(s,e){
+s.client_time??s.server_time??Date.now()),attributes:s.attributes??{},edited:s.sender!==Aa&&!!(s.revision??s.attributes?.
+edited),tags:ue(s),root:L(s),notice:s.sender===Hs,...s.revision?.redacted&&lo,...s.revision?.expired&&Hm}}function La(s,e){
 return{id:s.id,seq:0,sender:e,text:Tt(s),time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:ue(
 s),root:L(s),edited:s.kind==="edit",target:s.reason==="DIVERGED"?0:s.target,...s.kind==="recall"&&{...lo,text:"Remove th\
 e message"}}}function bt(s,e){let t=Number(s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(
 a=>u(a)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Ki).map(a=>{let d=co(a),l=s?.streamed?.[d.seq];return{
-...d,summary:s?.summaries?.[d.seq],...l!==void 0&&{text:l,streamed:!0},...r.has(d.seq)&&La}}),o=new Map(n.map(a=>[a.seq,
-a]));for(let a of s?.pending??[]){let d=a.kind==="append",l=o.get(a.target);(d?Ki(a):a.reason)?n.push(Ia(a,e)):l&&(l.pending=
-a)}return n}var qa=s=>new Intl.DateTimeFormat(void 0,s).format,Rc=s=>s.toDateString()===new Date().toDateString(),$m=qa(
-{dateStyle:"long"}),Vm=qa({dateStyle:"medium"}),ja=qa({timeStyle:"short"}),Fa=s=>Rc(s)?"Today":$m(s),Dc=s=>Rc(s)?ja(s):Vm(
+...d,summary:s?.summaries?.[d.seq],...l!==void 0&&{text:l,streamed:!0},...r.has(d.seq)&&Ea}}),o=new Map(n.map(a=>[a.seq,
+a]));for(let a of s?.pending??[]){let d=a.kind==="append",l=o.get(a.target);(d?Ki(a):a.reason)?n.push(La(a,e)):l&&(l.pending=
+a)}return n}var Ia=s=>new Intl.DateTimeFormat(void 0,s).format,Rc=s=>s.toDateString()===new Date().toDateString(),$m=Ia(
+{dateStyle:"long"}),Vm=Ia({dateStyle:"medium"}),qa=Ia({timeStyle:"short"}),ja=s=>Rc(s)?"Today":$m(s),Dc=s=>Rc(s)?qa(s):Vm(
 s);var Cc=32,uo=class{constructor(e,t){this.account=e;this.id=t}account;id;#e=new Map;get lines(){return[...this.#e.values()].
 flatMap(({window:e})=>bt(e,this.account.user))}show(e){for(let t of e.slice(0,Cc)){let i=this.#e.get(t)??{};this.#e.delete(
 t),this.#e.set(t,i),i.stop??=this.account.device.view(this.id,{around:t,count:1,optimistic:!0},r=>{i.window=r,this.account.
@@ -1970,9 +1968,9 @@ this.#n?.(),this.#s=void 0,this.#n=void 0,!(!e||this.#t.has(e))&&(this.#n=this.d
 (this.#s=t,this.#d(this.#i))}))}#a(){let e=this.current;this.live.show(e&&!e.timeline.left?e.id:""),!(!e||e.pager.isOpen)&&
 (e.open(this.#e),e.readMembers())}#d(e){this.#i=e,e.some(i=>i.id===this.#s?.id)&&(this.#s=void 0);let t=this.#t;this.#t=
 new Map;for(let i of this.#s?[this.#s,...e]:e){if(i.left&&this.#r.delete(i.id)){this.forget(i.id);continue}let r=t.get(i.
-id)??new mo(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};var Ua=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),Lc=[...Ua.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
+id)??new mo(this,i);r.timeline=i,this.#t.set(i.id,r),t.delete(i.id)}t.forEach(i=>i.close()),this.#a(),this.changed()}};var Fa=new Map([["\u{1F44D}","Like"],["\u2764\uFE0F","Love"],["\u{1F602}","Laugh"]]),Lc=[...Fa.keys(),..."\u{1F44E}\u{1F389}\u{1F64F}\u{1F44F}\u{1F525}\u{1F440}\u2705\u{1F4AF}\
 \u{1F680}\u{1F914}\u{1F62E}\u{1F622}\u{1F621}\u{1F60D}\u{1F605}\u{1F60E}\u{1F91D}\u{1F4A1}\u{1F64C}\u{1F973}\u{1F355}"];
-async function Na({device:s,openId:e},t,i){t.summary?.reactions.some(r=>r.key===i&&r.own)?await s.unreact(e,t.seq,i):await s.
+async function Ua({device:s,openId:e},t,i){t.summary?.reactions.some(r=>r.key===i&&r.own)?await s.unreact(e,t.seq,i):await s.
 react(e,t.seq,i)}async function Ic({device:s,openId:e},t,i){let{read:r}=await s.call({read:{timeline:e,tags:[`react/${t.
 seq}/${i}`],limit:20}});return[...new Set(r?.messages?.map(o=>$(o.sender)))].join(", ")+(r?.has_more?" and others":"")}function yt(s,e){let t=document.body.appendChild(Nt(s)),i=g(t,"form");return oo(i,r=>e(r).then(()=>t.close())),g(t,".dis\
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Ws(i,()=>r().then(()=>t.close()))}}function qc(s){
@@ -2001,11 +1999,11 @@ t.filter(i=>i.text||i.about))}#n(e){return[...Object.keys(localStorage).filter(i
 this.#e.length)),...this.#t.keys()].filter(i=>i.startsWith(e))}#r(e){return JSON.parse(this.#t.get(e)??localStorage.getItem(
 this.#e+e)??"[]")}#o(e,t){if(this.#t.delete(e),t.length===0)return localStorage.removeItem(this.#e+e);try{localStorage.setItem(
 this.#e+e,JSON.stringify(t))}catch{this.#t.set(e,JSON.stringify(t))}}};var bo="chat.devices",Bc=["laptop","phone","tablet"],Wc=()=>{},Ve=()=>JSON.parse(localStorage.getItem(bo)??"[]");function Hc(s){
-Wc=s,addEventListener("storage",e=>(e.key??bo)===bo&&s()),s()}function Ba(s){localStorage.setItem(bo,JSON.stringify(s)),
+Wc=s,addEventListener("storage",e=>(e.key??bo)===bo&&s()),s()}function Na(s){localStorage.setItem(bo,JSON.stringify(s)),
 Wc()}var Gc=()=>`${Bc[Ve().length%Bc.length]}-${crypto.randomUUID().slice(0,8)}`;function Ji(s){let e=Ve(),t=e.findIndex(
-i=>i.device===s.device);Ba(t<0?[...e,s]:e.with(t,s))}var $c=s=>Ba(Ve().filter(e=>e.device!==s)),Vc=(s,e)=>Ba(Ve().map(t=>t.
-device===s?{...t,cut:e}:t)),Wa=s=>Ve().some(e=>e.device===s&&e.cut);var Ha="service-worker.js",Km=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>Ha});async function zc(s){
-await navigator.serviceWorker.register(Km?.createScriptURL(Ha)??Ha);let{pushManager:e}=await navigator.serviceWorker.ready,
+i=>i.device===s.device);Na(t<0?[...e,s]:e.with(t,s))}var $c=s=>Na(Ve().filter(e=>e.device!==s)),Vc=(s,e)=>Na(Ve().map(t=>t.
+device===s?{...t,cut:e}:t)),Ba=s=>Ve().some(e=>e.device===s&&e.cut);var Wa="service-worker.js",Km=globalThis.trustedTypes?.createPolicy("service-worker",{createScriptURL:()=>Wa});async function zc(s){
+await navigator.serviceWorker.register(Km?.createScriptURL(Wa)??Wa);let{pushManager:e}=await navigator.serviceWorker.ready,
 t={userVisibleOnly:!0,applicationServerKey:s};try{return await e.subscribe(t)}catch(i){if(i.name!=="InvalidStateError")throw i;
 return await(await e.getSubscription())?.unsubscribe(),e.subscribe(t)}}var yo=class{constructor(e,t){this.device=e;this.
 backend=t}device;backend;#e="";get on(){return Ve().some(e=>e.device===this.device&&e.push)}async arePossible(){return"P\
@@ -2020,9 +2018,9 @@ location.search),s(i,r))};addEventListener("hashchange",e),e()}var Jc=({id:s,seq
 id:s,target:e,attributes:{reply_to:t,reply_seq_id:i}}){if(e)return e;let r=i||Jm.test(s)&&t||"";return t&&/^[1-9]\d{0,14}$/.
 test(r)?Number(r):0}function Qc(s,e){let{reply_to:t,reply_seq_id:i}=s.attributes,r=s.target||!i&&vo(s);return e.find(n=>r?
 n.seq===r:n.id===t)}function wo({sender:s,attributes:{sender_name:e}}){return e&&e.toLowerCase()!==s.toLowerCase()?`${s}\
- (${e})`:s}function Ga({attributes:s}){let e=t=>typeof t=="string"?t:"";try{return JSON.parse(s.attachments??"[]").map(({
+ (${e})`:s}function Ha({attributes:s}){let e=t=>typeof t=="string"?t:"";try{return JSON.parse(s.attachments??"[]").map(({
 title:i,name:r,url:n,path:o})=>{let a=e(i)||e(r)||e(o).split("/").at(-1)||"unnamed",d=[n,o].map(e).find(l=>/^https?:/.test(
-l));return d?`File: ${a} ${d}`:`File: ${a}`})}catch{return[]}}var Qi=s=>s.text||(Ga(s)[0]??"");var Qm=200,ko=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
+l));return d?`File: ${a} ${d}`:`File: ${a}`})}catch{return[]}}var Qi=s=>s.text||(Ha(s)[0]??"");var Qm=200,ko=class{constructor(e){this.account=e}account;#e="";#t;#i;#s;get answered(){return!!this.#t}ask(e,t){let i=JSON.
 stringify([e,[...t].sort()]);if(i===this.#e)return;this.#i?.abort(),[this.#e,this.#t,this.#i]=[i,void 0,new AbortController];
 let{signal:r}=this.#i;e&&setTimeout(async()=>{let n=await this.#n(e,t,r).catch(()=>{});!n||r.aborted||(this.#t=n,this.account.
 changed())},Qm)}hits(e){return(this.#t??[]).filter(t=>t.timeline===e).map(t=>({seq:Number(t.seq_id),sender:$(t.sender),time:new Date(
@@ -2031,17 +2029,17 @@ account,o=r===n?t.map(d=>({timeline:d})):[{prefix:"conv/"}],a=[];for(let d of o)
 {query:e,...d,type:"text",page_size:50},i);a.push(...l)}return a}async#r(e,t){let{device:i,backend:r}=this.account;try{return await i.
 search(e)}catch(a){if(a.reason!=="UNSUPPORTED"||(this.#s??=await xc(),!this.#s))throw a}let n={"Content-Type":"applicati\
 on/json",Authorization:"Bearer "+await r.token()},o=await fetch(this.#s+"/tidemark.v1.SearchService/Search",{method:"POS\
-T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var $a={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},Va=50,xo=class{constructor(e,t,i){this.root=e;this.account=
+T",headers:n,body:JSON.stringify(e),signal:t});if(!o.ok)throw new Error(await o.text());return o.json()}};var Ga={All:()=>!0,Groups:s=>s.isGroup,People:s=>!s.isGroup},$a=50,xo=class{constructor(e,t,i){this.root=e;this.account=
 t;this.#e=g(e,".search"),this.#t=new ko(t),this.#e.oninput=t.changed,Le(e,({folder:r,conversation:n,seq:o,thread:a})=>{n&&
 i(n,Number(o??0),Number(a??0)),this.#i=r??this.#i,t.changed()})}root;account;#e;#t;#i="All";#s=0;focus(e){(this.root.querySelector(
 `[data-conversation="${CSS.escape(e)}"]`)??this.#e).focus()}async render(){let e=++this.#s;re(g(this.root,".folders"),Object.
-keys($a).map(d=>this.#n(d)));let t=this.#e.value.trim(),i=this.account.conversations.filter($a[this.#i]);this.#t.ask(this.
+keys(Ga).map(d=>this.#n(d)));let t=this.#e.value.trim(),i=this.account.conversations.filter(Ga[this.#i]);this.#t.ask(this.
 account.status?.phase==="online"?t:"",i.map(d=>d.id));let r=t?await this.#a(i,t):i.map(d=>this.#r(d));if(e!==this.#s)return;
-re(g(this.root,".list"),r.slice(0,t?Va:void 0));let n=this.#t.answered?"here and on the server":"on this device",o=`${r.
-length} found ${n}${r.length>Va?`, ${Va} shown`:""}`,a=this.account.status?.listLoaded?"No conversations yet":"Loading t\
+re(g(this.root,".list"),r.slice(0,t?$a:void 0));let n=this.#t.answered?"here and on the server":"on this device",o=`${r.
+length} found ${n}${r.length>$a?`, ${$a} shown`:""}`,a=this.account.status?.listLoaded?"No conversations yet":"Loading t\
 he conversations\u2026";G(g(this.root,".note"),t?o:r.length?"":a)}#n(e){let t={"data-folder":e,"aria-pressed":String(e===
-this.#i)};return b("button",t,e,Yc(this.account.conversations.filter($a[e])))}#r(e){let{pendingNewest:t,newest:i,newestBlocked:r}=e.
-timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Ki(n)?{...co(n),...o&&La}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
+this.#i)};return b("button",t,e,Yc(this.account.conversations.filter(Ga[e])))}#r(e){let{pendingNewest:t,newest:i,newestBlocked:r}=e.
+timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Ki(n)?{...co(n),...o&&Ea}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
 `${a?.sender}: `:"",l=e.lifetime?"No messages":"No messages yet",c=e.timeline.left?"You are no longer a member":a?d+Qi(a):
 l,{failed:h}=e.timeline,p=e.id===this.account.openId&&"true";return b("li",{"data-key":e.id},b("button",{class:"row","da\
 ta-conversation":e.id,"aria-current":p},...this.#o(e,a),b("span",{class:"flags"},e.lifetime>0&&Nt("timed"),e.timeline.muted&&
@@ -2061,13 +2059,13 @@ excerpt))))}};function Ym({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0
 function Yc(s){let{badge:e,badgeDialogs:t,unreadDialogs:i}=hs(s.map(n=>n.timeline)),r=e?" unread":t?"marked as unread":"\
 unread, muted";return i>0&&b("span",{class:gt({badge:!0,dot:!e,quiet:!t})},e>0&&String(e),b("span",{class:"unseen"},r))}
 function Xm(s,e){let{index:i,0:r}=e.exec(s),n=i+r.length;return[i>30&&"\u2026",s.slice(Math.max(0,i-30),i),b("mark",{},r),
-s.slice(n,n+30),s.length>n+30&&"\u2026"]}var za=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,Xc=s=>s.replace(/(?<![.-])[.-]+$/,"");function Zc(s,e){let t=Xc(s);
-return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function Ka(s,{members:e,account:t}){let i=t.
-principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(za)].flatMap(([,n=""])=>{let o=Zc(n,
+s.slice(n,n+30),s.length>n+30&&"\u2026"]}var Va=/(?<![\p{L}\p{N}_/=@])@([\p{L}\p{N}_.|-]*)/gu,Xc=s=>s.replace(/(?<![.-])[.-]+$/,"");function Zc(s,e){let t=Xc(s);
+return[s,t].find(i=>e.includes(i))??e.find(i=>i.toLowerCase()===t.toLowerCase())}function za(s,{members:e,account:t}){let i=t.
+principal.slice(0,-t.user.length),r=["all",...e.map(n=>n.name)];return[...s.matchAll(Va)].flatMap(([,n=""])=>{let o=Zc(n,
 r)??(e.length===0&&Xc(n));return o?o==="all"?_t:ts(e.find(a=>a.name===o)?.principal??i+o):[]})}function eu(s){let e=[...s.
-matchAll(za)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var tu=({tags:s},e)=>s.includes(_t)||s.includes(
+matchAll(Va)].at(-1);return e&&e.index+e[0].length===s.length?e[1]:void 0}var tu=({tags:s},e)=>s.includes(_t)||s.includes(
 ts(e));function iu(s,{tags:e}){if(typeof s!="string"||e.length===0)return[s];let t=e.filter(i=>i.startsWith("@")).map(i=>$(
-i.slice(1)));return s.split(za).flatMap((i,r)=>{if(r%2===0)return[i];let n=Zc(i,t)?.length;return n?[b("span",{class:"me\
+i.slice(1)));return s.split(Va).flatMap((i,r)=>{if(r%2===0)return[i];let n=Zc(i,t)?.length;return n?[b("span",{class:"me\
 ntion"},"@"+i.slice(0,n)),i.slice(n)]:["@"+i]})}var Zm=6,To=class{constructor(e,t,i){this.list=e;this.input=t;this.account=i;e.id="offers-"+crypto.randomUUID(),t.setAttribute(
 "aria-controls",e.id),t.addEventListener("input",()=>{this.#t=0,this.#i=!1});for(let r of["input","keyup","click","blur"])
 t.addEventListener(r,()=>this.render());e.onmousedown=r=>r.preventDefault(),e.onclick=({target:r})=>this.#r(r.closest("l\
@@ -2091,7 +2089,7 @@ n(t.drafts.sending),addEventListener("storage",()=>setTimeout(n,tf,t.drafts.send
 return[this.account.openId,this.account.current?.replies?.root??0]}get#o(){return this.account.drafts.top(this.#r)}get#a(){
 let{about:e}=this.#o;return this.lines().find(t=>t.id===e?.id)}reply({id:e,seq:t,sender:i}){let r={id:e,seq:t,sender:i,edit:!1};
 this.#o.about?.edit?this.#c({text:"",about:r}):this.#l({...this.#o,about:r})}edit({id:e,seq:t,sender:i,text:r,tags:n,pending:o,
-target:a}){if(this.#o.about?.edit&&this.#o.about.id===e)return;let d=Ka(r,this.account.current),l={text:r,copied:!0,tags:n.
+target:a}){if(this.#o.about?.edit&&this.#o.about.id===e)return;let d=za(r,this.account.current),l={text:r,copied:!0,tags:n.
 filter(h=>!d.includes(h))};if(!a)return this.#c({...l,about:{id:e,seq:t,sender:i,edit:!0}});let c=Ft(o).cause==="gone"?void 0:
 {id:e,seq:a,sender:i,edit:!0};this.#c({...l,about:c,copied:!1,supersedes:e})}focus(){this.#t.focus()}render(){let{current:e,
 drafts:t,outbox:i}=this.account;for(let d of t.sending)i.some(l=>l.id===d.submission.id)&&t.drop(d);this.#d();let{text:r,
@@ -2102,7 +2100,7 @@ e&&(this.#a?.recalled||e.seq>0&&this.account.current?.lacksText(e.seq))&&(this.a
 t}),this.#d())}#l(e){this.account.drafts.replace(this.#r,e),this.render(),this.focus()}#c(e){this.account.drafts.push(this.#r,
 e),this.render()}#h(){let{about:e,text:t,supersedes:i}=this.#o;this.#l({text:e?.edit||i?"":t})}#u(){let{device:e,drafts:t,
 current:i}=this.account,[r,n]=[this.#r,this.#o],{about:o}=n,a=n.text.trim();if(!a||!i)return;let d=n.tags??(i.replies?[ce(
-i.replies.root)]:[]),l=[...new Set([...d,...Ka(a,i)])],c=sf(i,a,l,o?.edit?this.#a:void 0);if(c)return this.#l({...n,refusal:c});
+i.replies.root)]:[]),l=[...new Set([...d,...za(a,i)])],c=sf(i,a,l,o?.edit?this.#a:void 0);if(c)return this.#l({...n,refusal:c});
 let h=this.#a?.seq||o?.seq,p=o?.edit?{kind:"edit",...h?{target:h}:{targetId:o.id}}:{kind:"append",type:"text",attributes:o&&
 Jc(o)},y=e.prepare({...p,timeline:i.id,payload:a,tags:l}),x={place:r,draft:n,submission:y,at:performance.timeOrigin+performance.
 now()};t.keep(x),this.#l({text:""}),o?.edit||this.onSend(),this.#f(x)}async#f(e){let{device:t,drafts:i,questions:r,changed:n}=this.
@@ -2112,7 +2110,7 @@ text:h}=Ft(l),p={text:a.text,refusal:"That message cannot be edited. You can sen
 "edit"&&c!=="storage"?p:{...a,refusal:h}),n()}i.drop(e)}};function sf(s,e,t,i){let r=[...e].length-su;return s.writable?
 r>0?`A message can have ${su} characters. Shorten this one by ${r}.`:t.length>ef?"That is too many mentions for one mess\
 age.":t.includes(_t)&&!i?.tags.includes(_t)&&!s.mayMentionAll?"Only moderators can mention @all here.":"":"You cannot wr\
-ite in this conversation."}var rf=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function Ja(s){return s.split(rf).flatMap((e,t)=>{if(t%2===0)return[e];let i=nf(
+ite in this conversation."}var rf=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function Ka(s){return s.split(rf).flatMap((e,t)=>{if(t%2===0)return[e];let i=nf(
 e),r=URL.canParse(i)?new URL(i):void 0;return!r||r.username||r.password?[e]:[b("a",{href:r.href,target:"_blank",rel:"noo\
 pener noreferrer"},i),e.slice(i.length)]})}function nf(s){let e=s.split(")").length-s.split("(").length,t=s.length;for(;"\
 .,;:!?'".includes(s[t-1])||s[t-1]===")"&&e-- >0;)t--;return s.slice(0,t)}function nu(s){let{user:e}=s.account,t=bt(s.window,e);if(s.replies){let{root:r,rootWindow:n,window:o}=s.replies,a=[...t,
@@ -2121,28 +2119,28 @@ pener noreferrer"},i),e.slice(i.length)]})}function nf(s){let e=s.split(")").len
 sender:r})=>t>=s.unreadFrom&&!i&&r!==s.account.user)}function of({window:s,withReplies:e,account:t},i){let r=bt(s&&e,t.user).
 filter(l=>l.root),n=new Set(i.map(l=>l.id)),o=new Set(i.filter(l=>!l.notice).map(l=>l.seq)),a=new Map(r.filter(l=>l.seq).
 map(l=>[l.root,l])),d=l=>a.get(l.root)===l&&!o.has(l.root);return r.filter(l=>(!l.seq||d(l))&&!n.has(l.id))}function ru({
-id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&H(t);return i?{...Ia(t,e.user),text:`${i.removed?
+id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&H(t);return i?{...La(t,e.user),text:`${i.removed?
 "Take back":"React"} ${i.key}`}:[]})}var ou={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function au(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.
 window?.tagged?.count??0,e.filter(c=>c.root).length),o=[...e,...bt(r?s.window:s.withReplies,s.account.user),...s.quotes.
-lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],x=Fa(c.time),F=!p||Fa(p.time)!==x,U=F&&b("li",{class:"day"},
+lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],x=ja(c.time),F=!p||ja(p.time)!==x,U=F&&b("li",{class:"day"},
 x);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||wo(p)!==wo(c),{pending:A,recalled:ee}=c,
 le=i(c),qe=!y||!i(y)||!y.seq,je=A?.state==="queued"||A?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
 own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:A?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
 !s.isGroup})},wo(c)),{reply_to:fe,topic:Ke,forwarded_from:ti}=c.attributes,Q=fe||c.target?Qc(c,o):void 0,vt=!!c.target||
 !!fe&&!(r&&Q?.seq===r);return[U,c===a&&b("li",{class:"unread-from"},"New messages"),b("li",{class:ze,"data-key":c.id,"da\
-ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},ao(c.sender,st),Ke?Qa(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ti&&Qa(
-`Forwarded from ${ti}`),...Ga(c).map(Qa),b("span",{class:"text"},...Ja(c.text).flatMap(ii=>iu(ii,c))),b("time",{},!ee&&(c.
-streamed?"still writing \xB7 ":c.edited&&"edited \xB7 "),ja(c.time)),!ee&&lf(s,c,c.id===t)),!ee&&cf(s,c,c.id===t),!r&&af(
+ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},ao(c.sender,st),Ke?Ja(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ti&&Ja(
+`Forwarded from ${ti}`),...Ha(c).map(Ja),b("span",{class:"text"},...Ka(c.text).flatMap(ii=>iu(ii,c))),b("time",{},!ee&&(c.
+streamed?"still writing \xB7 ":c.edited&&"edited \xB7 "),qa(c.time)),!ee&&lf(s,c,c.id===t)),!ee&&cf(s,c,c.id===t),!r&&af(
 s,c,c.id===t),A?uf(s,A):le&&qe&&!c.root&&!r&&!s.timeline.left&&hf(s,c.seq)),c.seq===r&&b("li",{class:"divider"},du(n))]});
 return[!!r&&s.isGone(r)&&b("li",{class:"divider"},"The first message is not available"),...d]}var du=s=>s===1?"1 reply":
 `${s||"No"} replies`;function af(s,{id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThreads&&
 !i?.following?0:i?.replies?.unread??0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?b("but\
-ton",a,"In a thread"):n>0&&b("button",a,du(n),o>0&&b("span",{class:"badge"},` ${o} new`))}var Qa=s=>b("span",{class:"det\
-ail"},...Ja(s));function df({target:s},e,t){let i=e&&{"data-quoted":e.seq,tabindex:!t&&-1};return b(i?"button":"span",{class:"\
+ton",a,"In a thread"):n>0&&b("button",a,du(n),o>0&&b("span",{class:"badge"},` ${o} new`))}var Ja=s=>b("span",{class:"det\
+ail"},...Ka(s));function df({target:s},e,t){let i=e&&{"data-quoted":e.seq,tabindex:!t&&-1};return b(i?"button":"span",{class:"\
 quote",...i},s?"Instead of ":b("span",{class:"unseen"},"In reply to "),e?`${e.sender}: ${Qi(e)}`:"an earlier message")}function lf(s,e,t){
 let i=e.sender===s.account.user,r={"data-id":e.id,tabindex:!t&&-1},n=c=>b("button",{...r,"data-do":c},c);if(!e.seq)return!e.
-pending?.reason&&b("div",{class:"actions"},n("Edit"),n("Discard"));if(!s.mayReact)return!1;let o=[...Ua].map(([c,h])=>b(
+pending?.reason&&b("div",{class:"actions"},n("Edit"),n("Discard"));if(!s.mayReact)return!1;let o=[...Fa].map(([c,h])=>b(
 "button",{...r,class:"emoji","data-do":"React","data-emoji":c,"aria-label":h},c)),a=b("button",{...r,class:"emoji","data\
 -do":"Pick","aria-label":"More reactions"},"+"),d=!s.replies&&!e.root,l=[n("Reply"),d&&n("Thread"),i&&n("Edit"),i?n("Rec\
 all"):s.moderates&&n("Remove")];return b("div",{class:"actions"},...s.writable?l:[],...o,a)}function cf(s,e,t){let i=e.summary?.
@@ -2186,11 +2184,11 @@ seq),this.#n=!0,e.openThread(L(i),t.seq);let r=t.unread?Gs(e,this.#t):this.#t.fi
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
 lu(e,t.atEnd&&this.#i,i),g(this.root,".to-newest").hidden=t.nearBottom&&!e.pager.hasNewer;let r=Gs(e,this.#t);e.unreadSeen||=
 r?i(r.seq):!e.replies&&e.reachesUnread&&this.#i,g(this.root,".to-unread").hidden=!e.unreadFrom||e.unreadSeen||!!e.replies||
-e.pager.loading;let n=this.#t.filter(o=>vo(o)&&i(o.seq)).map(vo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Yi={week:604800,day:86400,hour:3600,minute:60,second:1},ff=[0,30,5*Yi.minute,Yi.hour,Yi.day,Yi.week,4*Yi.week];function Ya(s){
+e.pager.loading;let n=this.#t.filter(o=>vo(o)&&i(o.seq)).map(vo);e.quotes.show(n.filter(o=>!e.has(o)&&!e.isGone(o)))}};var Yi={week:604800,day:86400,hour:3600,minute:60,second:1},ff=[0,30,5*Yi.minute,Yi.hour,Yi.day,Yi.week,4*Yi.week];function Qa(s){
 let[e,t]=Object.entries(Yi).find(([,i])=>s%i===0);return`${s/t} ${e}${s===t?"":"s"}`}function cu({account:s,id:e,timeline:{
 timerSeconds:t=0}}){let{form:i}=yt("disappearing",n=>s.backend.setTimer(e,Number(n("seconds")))),r=[...new Set([...ff,t])].
 sort((n,o)=>n-o);re(g(i,".timers"),r.map(n=>b("label",{class:"choice"},b("input",{type:"radio",name:"seconds",value:n,checked:n===
-t&&""}),n?Ya(n):"Off"))),g(i,":checked").focus()}async function uu(s){if(await s.readMembers(),!s.permissions)throw new Error(
+t&&""}),n?Qa(n):"Off"))),g(i,":checked").focus()}async function uu(s){if(await s.readMembers(),!s.permissions)throw new Error(
 "The permissions are unknown while the device is offline.");let{form:e}=yt("permissions",t=>s.account.backend.setPermissions(
 s.id,{readers_react:!!t("react"),moderators_mention_all:!!t("all")}));g(e,"[name=react]").checked=!!s.permissions.readers_react,
 g(e,"[name=all]").checked=!!s.permissions.moderators_mention_all}var hu=36e5;function mu(s){let{account:e,id:t,timeline:i,partner:r}=s,{device:n}=e,o={[i.pinned?"Unpin":"Pin to the top"]:()=>n.
@@ -2221,7 +2219,7 @@ left&&!e.blocked&&"read-only";G(g(i,".presence"),[r,bf(e),gf(e)].filter(Boolean)
 String(!!e.timeline.muted);let n=!!e.timeline.left;g(i,".members").hidden=!e.isGroup||n,g(i,".mute").hidden=n,g(i,".opti\
 ons").hidden=n,g(i,".gone").hidden=!n,G(g(i,".gone p"),n?"You were removed from this group, or left it on another device\
 .":""),g(i,".blocked").hidden=!e.blocked||n,this.#t.render(e),g(i,".lifetime").hidden=!e.lifetime,G(g(i,".lifetime span"),
-e.lifetime?`Messages disappear after ${Ya(e.lifetime)}`:""),g(i,".jump").hidden=!e.timeline.unreadMentions||n,G(g(i,".ju\
+e.lifetime?`Messages disappear after ${Qa(e.lifetime)}`:""),g(i,".jump").hidden=!e.timeline.unreadMentions||n,G(g(i,".ju\
 mp .badge"),String(e.timeline.unreadMentions??""));let{typing:o}=t.live,a=o.length?`${o.join(", ")} ${o.length>1?"are":"\
 is"} typing\u2026`:"";G(g(i,".typing"),a),this.#r=nu(e),this.#e.render();let d=au(e,this.#r,this.#o()?.dataset.key);this.#i.
 render(e,this.#r,()=>re(this.#n,d))}#o(){return this.#n.querySelector(".message:focus-within")}#a(){(matchMedia("(pointe\
@@ -2233,8 +2231,8 @@ i.nextMention===t)&&this.account.device.markMainRead(e,t))}async#h(e){let t=this
 if(!t)return;e.preventDefault();let i=[...this.#n.querySelectorAll(".message")],r=this.#o();(r?i[i.indexOf(r)+t]:i.at(-1))?.
 focus()}#f(e,t,i){let{device:r,openId:n}=this.account,o=this.#r.find(a=>a.id===t);switch(this.#e.focus(),e){case"Reply":
 return o.root&&!this.account.current?.replies&&this.#l(o.root),this.#e.reply(o);case"Thread":return this.#l(o.root||o.seq);case"\
-Edit":return this.#e.edit(o);case"Recall":case"Remove":return r.recall(n,o.seq);case"React":return Na(this.account,o,i);case"\
-Pick":return qc(a=>Na(this.account,o,a));case"Retry":return r.retry(n,t);case"Discard":return r.discard(n,t)}}};function gf({
+Edit":return this.#e.edit(o);case"Recall":case"Remove":return r.recall(n,o.seq);case"React":return Ua(this.account,o,i);case"\
+Pick":return qc(a=>Ua(this.account,o,a));case"Retry":return r.retry(n,t);case"Discard":return r.discard(n,t)}}};function gf({
 timeline:{muted:s,mutedUntilMillis:e}}){return!s||!e?"":"muted until "+new Date(e).toLocaleString([],{weekday:"short",hour:"\
 numeric",minute:"2-digit"})}function bf({account:s,others:e,members:t,isGroup:i,timeline:r}){if(r.left||i&&t.length===0)
 return"";let n=e.some(d=>s.live.online.has(d)),o=e.filter(d=>s.live.online.get(d)).length,a=t.length===1?"1 member":`${t.
@@ -2242,13 +2240,13 @@ length} members`;return i?n?`${a}, ${o+1} online`:a:n?o?"online":"offline":""}va
 this.seat=e;this.showBadge=i;this.#t=new go(e.device);let r=`${e.user}\u2019s ${e.device.split("-")[0]}`;this.element.ariaLabel=
 this.#r("h2").textContent=r;let n=this.#r(".network");n.onchange=()=>Vc(e.device,!n.checked),this.#r(".sign-out").onclick=
 ()=>this.#c(),this.#o(t).catch(o=>G(this.#r(".trouble"),Bs(o)))}seat;showBadge;element=Nt("device");#e;#t;#i;#s=!1;#n=0;followSwitch(){
-this.#r(".notify").ariaPressed=String(!!this.#i?.on);let e=Wa(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||
+this.#r(".notify").ariaPressed=String(!!this.#i?.on);let e=Ba(this.seat.device);this.#r(".network").checked=!e,!(!this.#e||
 e===this.#s)&&(this.#s=e,G(this.#r(".trouble"),""),this.#e.account.device.setOnline(!e))}get badge(){return this.#e?.account.
 badge??0}changed=()=>{this.showBadge(),this.#n||=requestAnimationFrame(()=>{this.#n=0,this.#l()})};show(e){sessionStorage.
 setItem(this.seat.device,e),this.#e?.thread.open(e,0),this.element.scrollIntoView()}close(){this.element.remove(),sessionStorage.
 removeItem(this.seat.device),this.#t.clear(),this.#e?.account.device.close()}#r(e){return g(this.element,e)}async#o(e){let{
 user:t,device:i}=this.seat;this.seat.credentials||(this.seat.credentials=await so(t,i),Ji(this.seat));let{principal:r,session:n}=this.
-seat.credentials,o=new Us(n);this.#s=Wa(i);let a=await Ta({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,
+seat.credentials,o=new Us(n);this.#s=Ba(i);let a=await xa({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,
 withoutPushes:!0,dial:e,offline:this.#s,onEvent:h=>this.#d(h)}),d=new po(r,a,o,this.#t,this.changed),l=new Po(this.#r(".\
 thread"),d),c=new xo(this.#r(".side"),d,(...h)=>l.open(...h));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=
 ()=>Fc(d,h=>l.open(h,0)),this.#r(".members").onclick=()=>Uc(d.current),this.#r(".back").onclick=()=>{let h=d.openId;d.open(
@@ -2272,12 +2270,12 @@ t.render(),o&&i.render(o)}}async#c(){let e=this.#e?.account;if((e?.outbox.length
 on&&await this.#i.turnOff().catch(console.warn),await e?.device.setOnline(!1).catch(()=>{});try{n&&await new Us(n.session).
 signOut(r)}catch{if(!confirm("The server cannot be reached, so the session cannot be ended. Wipe this device anyway?"))return e?.
 device.setOnline(!this.#s)}await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${n?.principal??i}#${r}`),
-$c(r)}};var fu=await kc(),vf=()=>new URLSearchParams(location.search).has("sse")?Ca(fu.map(s=>s.replace(/^ws/,"http"))):Sa(fu),Ie=new Map,
-we=g(document,"#sign-in"),Xa=g(document,"#add"),pu=document.title;function gu(){let e=[...new Map([...Ie.values()].reverse().
+$c(r)}};var fu=await kc(),vf=()=>new URLSearchParams(location.search).has("sse")?Da(fu.map(s=>s.replace(/^ws/,"http"))):Oa(fu),Ie=new Map,
+we=g(document,"#sign-in"),Ya=g(document,"#add"),pu=document.title;function gu(){let e=[...new Map([...Ie.values()].reverse().
 map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${pu}`:pu;document.title!==t&&(document.title=
-t)}function Do(s){we.hidden=!s&&Ie.size>0,Xa.hidden=!we.hidden,g(we,"#three").hidden=Ie.size>0,g(we,"#cancel").hidden=Ie.
+t)}function Do(s){we.hidden=!s&&Ie.size>0,Ya.hidden=!we.hidden,g(we,"#three").hidden=Ie.size>0,g(we,"#cancel").hidden=Ie.
 size===0,we.hidden||g(we,"input").focus()}async function bu(...s){for(let e of s){let t=Gc();Ji({user:e,device:t,credentials:await so(
-e,t)})}we.reset(),Do(!1)}Xa.onclick=()=>Do(!0);g(we,"#cancel").onclick=()=>{Do(!1),Xa.focus()};g(we,"#three").onclick=()=>Ws(
+e,t)})}we.reset(),Do(!1)}Ya.onclick=()=>Do(!0);g(we,"#cancel").onclick=()=>{Do(!1),Ya.focus()};g(we,"#three").onclick=()=>Ws(
 we,()=>bu("histo","ronin","sydney"));oo(we,async s=>{await bu(s("user")),g(we.previousElementSibling,".network").focus()});
 Hc(()=>{let s=Ve();for(let[e,t]of Ie)s.some(i=>i.device===e)||(t.close(),Ie.delete(e));for(let e of s){if(!Ie.has(e.device)){
 let t=new Ro(e,vf(),gu);Ie.set(e.device,t),we.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Do(!1)});Kc((s,e)=>Ie.

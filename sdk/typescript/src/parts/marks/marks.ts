@@ -49,6 +49,7 @@ export class Marks {
    */
   #toMark(id: string, seq: number): Tracked | undefined {
     const t = this.ledger.timelines.get(id);
+    if (t?.left && t.leftAt) return undefined; // the mark would leave with the user's next participation
     const needless = t?.unread === 0 && !t.markedUnread && passesOnlyReactions(t, t.read, Math.min(seq, reachOf(t)));
     return needless ? undefined : this.ledger.change(id);
   }

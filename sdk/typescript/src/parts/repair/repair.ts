@@ -92,11 +92,7 @@ export class Repair {
   /** Ends a doubt. There is no answer if the timeline is absent, or if all of its points are trimmed. */
   async #verified(t: Tracked, answer: VerifyResponse | undefined, absent: boolean, had: number) {
     if (t.id === this.ledger.inbox && t.doubt === Doubt.Restored) {
-      const lost = answer ? differs(t, answer) : absent;
-      const first = num(answer?.timeline?.first_seq_id);
-      const equal = num(answer?.equal_to_seq_id);
-      const kept = Math.max(equal, first >= t.floor ? first - 1 : 0);
-      await this.#doubtByInbox(t, equal, lost ? kept : t.complete);
+      await this.#doubtByInbox(t, num(answer?.equal_to_seq_id));
     }
     if (absent) await this.#notFound(t, had);
     else if (answer) await this.#compare(t, answer, had);
@@ -162,17 +158,16 @@ export class Repair {
   }
 
   /**
-   * Takes the first answer about the inbox after a restore. The cluster has the entries up to equal for certain, and
-   * those up to kept as far as a trim lets the device tell.
+   * Takes the first answer about the inbox after a restore. The cluster has the entries up to equal. A trim may have
+   * taken other entries than the device has, so only a compared one bounds the loss.
    */
-  async #doubtByInbox(inbox: Tracked, equal: number, kept: number): Promise<void> {
-    // A trim may have taken other entries than the device has, so only a compared one bounds the loss.
+  async #doubtByInbox(inbox: Tracked, equal: number): Promise<void> {
     const after = millisOf((await this.ledger.get(inbox, equal))?.server_time) || 1;
     for (const t of this.ledger.timelines.values()) {
       const leftAt = (t.left && t.leftAt) || Infinity;
       if (t.doubt !== Doubt.Restored || this.ledger.isFeed(t.id) || leftAt <= equal) continue;
       this.ledger.change(t.id)!.leftAt = undefined;
-      if (leftAt > kept) t.lostAfterMillis = Math.min(after, t.lostAfterMillis ?? after);
+      t.lostAfterMillis = Math.min(after, t.lostAfterMillis ?? after);
     }
     this.link.relist(); // the list shows which removals the restore has undone
   }
