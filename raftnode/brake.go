@@ -10,7 +10,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/failstop/pause"
-	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -27,7 +26,8 @@ const (
 )
 
 // brake asks the members for their backlog while this node leads. It slows writers for a voter that is up, does not
-// keep up and does not gain, because the next failure may leave a majority that needs it.
+// keep up and does not gain, because the next failure may leave a majority that needs it. A new member counts as a
+// voter here: it is no faster than the leader, so under full load it would never get its vote.
 type brake struct {
 	*environment
 	members     *memberView
@@ -111,17 +111,17 @@ func (b *brake) run(r *raft.Raft) {
 func (b *brake) check(term uint64, before map[string]laggard) map[string]laggard {
 	ctx, cancel := b.peers.clients.Within(b.ctx, b.cfg.checkInterval(), 1)
 	defer cancel()
-	c, own := b.members.configuration(), b.machine.Applied().Index
-	infos, silent := b.peers.surveyWithErrors(ctx, c)
+	own := b.machine.Applied().Index
+	infos, silent := b.peers.surveyWithErrors(ctx, b.members.configuration())
 	for id := range silent {
 		b.replication.update(id, term, func(member *replica) { member.backlog = 0 })
 	}
 	laggards := map[string]laggard{}
 	for id, info := range infos {
-		if membership.IsVoter(c, id) && lags(&info, own) {
+		if !info.Standby && lags(&info, own) {
 			was := cmp.Or(before[id], laggard{leastLag: math.MaxUint64})
 			if laggards[id] = was.observe(info.AppliedIndex, own-info.AppliedIndex); laggards[id].isLeftBehind() {
-				b.failures.Warn(b.logger, "left behind "+id, "a voter falls behind although writes were slowed; "+
+				b.failures.Warn(b.logger, "left behind "+id, "a member falls behind although writes were slowed; "+
 					"give it more CPU time or a faster disk, or replace it", "peer", id, "reason", info.Behind)
 			}
 		}

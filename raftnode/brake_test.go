@@ -29,7 +29,7 @@ func newLoadedCluster(t *testing.T, slowTime time.Duration, tune func(*Config)) 
 	c.testCluster = newCluster(t, logstore.WAL, 3, func(cfg *Config) {
 		cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = 2*time.Second, 2*time.Second, 2*time.Second
 		cfg.ProbeInterval, cfg.CommitTimeout = 500*time.Millisecond, entryTime
-		cfg.StandstillLimit = time.Hour
+		cfg.StandstillLimit, cfg.Standby = time.Hour, cfg.NodeID == "standby"
 		var steps atomic.Uint64
 		cfg.Steps = func() uint64 { return steps.Add(1) }
 		if tune != nil {
@@ -67,6 +67,19 @@ func (c *loadedCluster) write(d time.Duration) (rate float64) {
 	return float64(written) * float64(entryTime) / float64(elapsed())
 }
 
+// addBehind adds a member that is as fast as the others, and has half a minute of log to apply.
+func (c *loadedCluster) addBehind(id string) {
+	c.t.Helper()
+	c.write(30 * time.Second)
+	node := c.join(id)
+	node.machine.mu.Lock()
+	node.machine.entryTime = func() time.Duration { return entryTime }
+	node.machine.mu.Unlock()
+	if err := c.first.AddMember(testContext(c.t), node.id, node.address); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
 func (c *loadedCluster) lag() uint64 {
 	return c.first.machine.Applied().Index - c.slow.machine.Applied().Index
 }
@@ -88,6 +101,32 @@ func TestTheBrakeKeepsASlowVoterNear(t *testing.T) {
 		c.slowTime.Store(int64(entryTime / 10))
 		if c.write(15 * time.Second); c.write(3*time.Second) < 0.95 {
 			t.Error("the brake stays on")
+		}
+	})
+}
+
+func TestANewMemberGetsItsVoteUnderFullLoad(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := newLoadedCluster(t, entryTime, nil)
+		c.addBehind("new")
+		if rate := c.write(2 * time.Minute); rate < 0.2 {
+			t.Errorf("writers have %.2f of their rate", rate)
+		}
+		if err := c.first.PromoteMember(testContext(t), "new"); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestNoBrakeForAStandby(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := newLoadedCluster(t, entryTime, nil)
+		c.addBehind("standby")
+		if rate := c.write(20 * time.Second); rate < 0.95 {
+			t.Errorf("writers have %.2f of their rate", rate)
+		}
+		if c.nodes["standby"].pace.reason() == "" {
+			t.Error("the standby keeps up, so it needs no brake")
 		}
 	})
 }
