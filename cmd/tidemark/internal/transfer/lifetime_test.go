@@ -46,6 +46,30 @@ func TestALateRepeatSetsTheLifetime(t *testing.T) {
 	})
 }
 
+func TestASkippedHistoryChangesNoConversationOfAnotherImport(t *testing.T) {
+	t.Parallel()
+	const joins = `{"timeline":"t/c","participant":{"user":%q,"role":"writer","first_seq_id":1}}` + "\n"
+	first := strings.Replace(lifetimeLine, "3600", "1576800000", 1) +
+		lineOf(1, "one", "") + lineOf(2, "two", "") + fmt.Sprintf(joins, "dee")
+	for reason, file := range map[string]string{
+		"timer":    lineOf(1, "old", `,"expires_at":"2020-01-02T00:00:00Z"`),
+		"lifetime": lifetimeLine + lineOf(1, "old", ""),
+		"trim":     lineOf(1, "old", ""),
+	} {
+		t.Run(reason, func(t *testing.T) {
+			s := newSite(t)
+			wantTexts(t, s.load("kept", first), "2 new")
+			if reason == "trim" {
+				s.must(s.c.Trim(t.Context(), room, 2))
+			}
+			got := s.load("kept", strings.Replace(file, "2020-01-01", "2019-01-01", 1)+fmt.Sprintf(joins, "bob"))
+			s.wantParticipants("dee")
+			s.hasLifetime(1576800000 * time.Second)
+			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+		})
+	}
+}
+
 func TestARootExpiresDuringTheImport(t *testing.T) {
 	withAndWithoutTimes(t, func(s *site, run transfer.Move) {
 		var reactions []string

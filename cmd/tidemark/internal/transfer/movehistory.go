@@ -24,7 +24,7 @@ const (
 // ids and not by their positions, so the source may have deleted rows since an earlier import, or left out old ones.
 func (t *movedTimeline) continueHistory(ctx context.Context, batch []*staging.Entry) error {
 	old := 0
-	for t.found.Last > 0 && !t.emptied && old < len(batch) && !batch[old].Time.Go().After(t.found.LastTime) {
+	for old < len(batch) && t.isOld(batch[old]) {
 		old++
 	}
 	missing, err := t.missing(ctx, batch[:old])
@@ -48,6 +48,11 @@ func (t *movedTimeline) continueHistory(ctx context.Context, batch []*staging.En
 		return err
 	}
 	return t.importNew(ctx, reactions)
+}
+
+// isOld reports that an entry is not later than the last message that the timeline had before the import.
+func (t *movedTimeline) isOld(e *staging.Entry) bool {
+	return t.found.Last > 0 && !t.emptied && !e.Time.Go().After(t.found.LastTime)
 }
 
 // missing returns the entries that can follow the timeline's last message, and accounts for the others.
@@ -80,7 +85,6 @@ func (t *movedTimeline) missing(ctx context.Context, entries []*staging.Entry) (
 		case !errors.Is(err, tidemark.ErrMessageNotFound):
 			return nil, err
 		case t.past.erased(e.Sender):
-			t.hasErased = t.hasErased || sent.Before(t.lastTime)
 			missing = append(missing, e) // The caller leaves it out.
 		case t.Update && t.was.shared:
 			missing = append(missing, e)

@@ -40,8 +40,8 @@ type movedTimeline struct {
 	checked, labelled bool
 	// hasMessages says that the stage has some, and hasExpired that a lifetime has left some out.
 	hasMessages, hasExpired bool
-	// hasErased says that the timeline lacks an old one that would be rejected if its sender were not erased.
-	hasErased bool
+	// hasOld says that one of them is not later than the timeline's last message, whatever becomes of it.
+	hasOld bool
 	// otherNames says that the timeline has one of them from another sender.
 	otherNames bool
 
@@ -151,6 +151,11 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if err := t.noteMarks(ctx); err != nil {
 		return err
 	}
+	if t.seemsForeign() && !t.Overrule && (t.timer > 0 || t.lifetime > 0) {
+		t.past.warnf("%s keeps its timer and its lifetime, because the files have no message in common with it; "+
+			"--overrule sets them", t.id)
+		return nil
+	}
 	if err := t.past.setTimer(ctx, t.id, t.timer); err != nil {
 		return err
 	}
@@ -164,7 +169,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 func (t *movedTimeline) taken() bool {
 	unrelated := t.found.Last > 0 && sourceOf(&t.found) == "" && t.found.Attributes[versionAttribute] == "" &&
 		!wasTrimmed(&t.found) && t.spots.least == 0
-	return t.keepsTimes && t.ours == 0 && (t.rejected > 0 || (t.hasExpired || t.hasErased) && unrelated)
+	return t.keepsTimes && t.ours == 0 && (t.rejected > 0 || (t.hasExpired || t.hasOld) && unrelated)
 }
 
 func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry) error {
@@ -198,6 +203,7 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	}
 	t.hasMessages = true
 	t.keepsTimes = t.KeepTimes && batch[0].Time != tidemark.NoTime
+	t.hasOld = t.hasOld || t.keepsTimes && t.isOld(batch[0])
 	defer t.Progress(len(batch))
 	batch, err := t.withoutExpired(ctx, t.withoutOldPlaceholders(batch))
 	if err != nil {

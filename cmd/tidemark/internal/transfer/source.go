@@ -96,9 +96,10 @@ func (t *movedTimeline) holdsAnyOf(ctx context.Context, batch []*staging.Entry) 
 	return false, nil
 }
 
-// seemsForeign reports that only an erasure keeps the messages of the stage from being rejected. A repeated import
-// looks the same as the import of another conversation, so it must neither fail nor admit anybody.
-func (t *movedTimeline) seemsForeign() bool { return t.hasErased && t.ours == 0 }
+// seemsForeign reports that the stage has old messages, and that the timeline has none of its messages. After an
+// erasure, an expiry or a trim, a repeated import looks the same as the import of another conversation. So it must
+// neither fail nor admit anybody.
+func (t *movedTimeline) seemsForeign() bool { return t.hasOld && t.ours == 0 && t.spots.least == 0 }
 
 // doubtful reports that the timeline may be another conversation. That also holds if all messages of the stage are
 // older than a trimmed timeline which does not name its source: it may have got the id of a deleted one.
