@@ -1,9 +1,9 @@
 // Package majority judges the promise that a majority that is up serves:
 //
 //	If a majority of the voters runs and can reach each other, appends succeed within two seconds after a lost
-//	leader is noticed, plus the time for the fittest voter to copy and apply what it lacks. Nothing that is left
-//	to apply holds up a vote or a copy. Excepted is a majority that needs a voter which missed a change of
-//	membership, installs a snapshot, or runs 0.6.
+//	leader is noticed, plus the time for that majority to copy the log and for its fittest voter to apply it.
+//	Nothing that is left to apply holds up a vote or a copy. Excepted is a majority that needs a voter which
+//	missed a change of membership, installs a snapshot, or runs 0.6.
 //
 // A caller tries to append all the time, looks at the cluster many times a second, and passes each look to a Judge.
 // The package has no clock and imports nothing from the module, so it can judge real processes as well as simulated
@@ -64,13 +64,22 @@ type Voter struct {
 	Reaches uint
 	// Stored is the last entry of its log, and Applied the last one in its store.
 	Stored, Applied uint64
+	// Age is how old those indexes may be.
+	Age time.Duration
 	// CopyTime and ApplyTime are what it needs to store and to apply one entry.
 	CopyTime, ApplyTime time.Duration
+	// Applying is how long its process has spent on applying entries. It is 0 where ApplyTime is exact, and no mean.
+	Applying time.Duration
+}
+
+// copying returns how long the voter needs to copy the log up to an index.
+func (v *Voter) copying(index uint64) time.Duration {
+	return time.Duration(index-min(index, v.Stored)) * v.CopyTime
 }
 
 // lacks returns how long the voter needs to copy and apply the log up to an index.
 func (v *Voter) lacks(index uint64) time.Duration {
-	return time.Duration(index-min(index, v.Stored))*v.CopyTime + time.Duration(index-min(index, v.Applied))*v.ApplyTime
+	return v.copying(index) + time.Duration(index-min(index, v.Applied))*v.ApplyTime
 }
 
 // Moment is one look at the cluster. All times count from the same beginning.
@@ -107,21 +116,14 @@ func (m *Moment) connected(set uint) bool {
 	return true
 }
 
-// fittest returns the least time in which a voter of a set can have applied the longest log.
-func (m *Moment) fittest(set uint) time.Duration {
-	var longest uint64
-	var lacks []time.Duration
+// longest returns the last index of the longest log that a set of voters must catch up with.
+func (m *Moment) longest(set uint) (index uint64) {
 	for i, v := range m.Voters {
 		if set&(1<<i) != 0 || (v.Leads && v.State != Down) {
-			longest = max(longest, v.Stored)
+			index = max(index, v.Stored)
 		}
 	}
-	for i := range m.Voters {
-		if set&(1<<i) != 0 {
-			lacks = append(lacks, m.Voters[i].lacks(longest))
-		}
-	}
-	return slices.Min(lacks)
+	return index
 }
 
 func (m *Moment) describe(set uint) string {
@@ -162,7 +164,7 @@ func (v Verdict) String() string {
 // Pause is a time in which no append succeeded.
 type Pause struct {
 	From, Length time.Duration
-	// Up is the longest part of it in which one majority was up, and Lacked what that one's fittest voter lacked.
+	// Up is the longest part of it in which one majority was up, and Lacked its time to copy and apply.
 	Up, Lacked time.Duration
 }
 
@@ -185,8 +187,33 @@ type Judge struct {
 // tenure is the time for which one majority has been up.
 type tenure struct {
 	since time.Duration
-	// lacked is the most that its fittest voter has lacked since the last acknowledgement.
+	// lacked is the most time that it has needed to copy and apply, since the last acknowledgement.
 	lacked time.Duration
+	// goal is the end of the log when the pause or the tenure began, and spent has the time that each voter has spent
+	// on applying up to there. Later entries earn no time, or a cluster that serves only others would never fail.
+	goal  uint64
+	spent []time.Duration
+}
+
+// follow raises lacked to the time in which all voters of the set can have stored the longest log, and one can have
+// applied it. Entries differ in size, and nodes share CPUs. So what a voter has applied counts with the time that it
+// took, and not with a mean.
+func (t *tenure) follow(last, m *Moment, set uint) {
+	begins, longest := t.spent == nil || m.Acknowledged != last.Acknowledged, m.longest(set)
+	if begins {
+		t.lacked, t.goal, t.spent = 0, longest, make([]time.Duration, len(m.Voters))
+	}
+	var lacks []time.Duration
+	for i, v := range m.Voters {
+		if was := &last.Voters[i]; !begins && was.Applied < t.goal {
+			t.spent[i] += max(0, v.Applying-was.Applying) // a new process counts from 0
+		}
+		if set&(1<<i) != 0 {
+			lacks = append(lacks, t.spent[i]+v.lacks(longest))
+			t.lacked = max(t.lacked, v.copying(longest)) // nothing is committed before a majority has it
+		}
+	}
+	t.lacked = max(t.lacked, slices.Min(lacks))
 }
 
 // debt is an entry that a leader had at some time, and a follower has yet to store.
@@ -252,10 +279,7 @@ func (j *Judge) judgePause(m *Moment) {
 			t = &tenure{since: m.At}
 			j.majorities[set] = t
 		}
-		if m.Acknowledged != j.last.Acknowledged {
-			t.lacked = 0
-		}
-		t.lacked = max(t.lacked, m.fittest(set))
+		t.follow(&j.last, m, set)
 		if up := m.At - max(m.Acknowledged, t.since); up > j.pause.Up {
 			j.pause.Up, j.pause.Lacked = up, t.lacked
 		}
@@ -292,7 +316,7 @@ func (j *Judge) judgeCopies(m *Moment) {
 			j.copies[i] = &debt{leader: leader, index: index, since: m.At, entries: index - min(index, v.Stored)}
 		case v.CopyTime > d.copyTime:
 			d.copyTime = v.CopyTime
-		case m.At > d.since+NoticeSilent+Bound+time.Duration(d.entries)*d.copyTime && !d.reported:
+		case m.At-v.Age > d.since+NoticeSilent+Bound+time.Duration(d.entries)*d.copyTime && !d.reported:
 			d.reported = true
 			j.Violations = append(j.Violations, fmt.Errorf(
 				"at %v a follower with a backlog has yet to store entry %d: %s",

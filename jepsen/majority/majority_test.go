@@ -21,6 +21,7 @@ func TestPauseThatIsAllowed(t *testing.T) {
 		"one backlog":      {func(v []Voter) { kill(v); lag(&v[1], 9) }, NoticeDead + Bound},
 		"two backlogs":     {func(v []Voter) { kill(v); lag(&v[1], 9); lag(&v[2], 4) }, NoticeDead + Bound + 4*time.Second},
 		"spare copy":       {func(v []Voter) { v[2].Stored, v[2].Applied, v[2].CopyTime = 97, 97, time.Second }, Bound},
+		"needed copy":      {func(v []Voter) { v[1].State, v[2].Stored, v[2].CopyTime = Down, 97, time.Second }, Bound + 3*time.Second},
 		"leader's backlog": {func(v []Voter) { lag(&v[0], 9) }, Bound},
 		"spare excepted":   {func(v []Voter) { v[1].State = Excepted }, Bound},
 		"needed excepted":  {func(v []Voter) { kill(v); v[1].State = Excepted }, never},
@@ -33,6 +34,33 @@ func TestPauseThatIsAllowed(t *testing.T) {
 			m := Moment{At: at, Acknowledged: min(at, faultAt), Voters: healthy()}
 			if at >= faultAt {
 				c.fault(m.Voters)
+			}
+			if j.Observe(m); len(j.Violations) > 0 {
+				found = at - step - faultAt
+			}
+		}
+		if found != c.allowed {
+			t.Errorf("%s: a pause of %v is allowed, want %v: %v", name, found, c.allowed, j.Violations)
+		}
+	}
+}
+
+// Each voter lacks ten entries when the pause begins, which would take one second by its mean. It applies only one
+// each second, and the log grows as fast.
+func TestApplyingCountsWithTheTimeThatItTook(t *testing.T) {
+	for name, c := range map[string]struct{ busy, allowed time.Duration }{
+		"it works all the time": {time.Second, Bound + 11*time.Second},
+		"it mostly idles":       {100 * time.Millisecond, Bound + 1300*time.Millisecond},
+	} {
+		var found time.Duration
+		var j Judge
+		for at := step; at < time.Minute && found == 0; at += step {
+			m := Moment{At: at, Acknowledged: min(at, faultAt), Voters: healthy()}
+			done := max(0, at-faultAt) / time.Second
+			for i := range m.Voters {
+				v := &m.Voters[i]
+				v.Stored, v.Applied = 100+uint64(done), 90+uint64(done)
+				v.ApplyTime, v.Applying = 100*time.Millisecond, time.Hour+done*c.busy
 			}
 			if j.Observe(m); len(j.Violations) > 0 {
 				found = at - step - faultAt
@@ -59,6 +87,23 @@ func TestBacklogMustNotHoldUpACopy(t *testing.T) {
 		if (len(j.Violations) == 0) != copies {
 			t.Errorf("the follower copies: %t; violations: %v", copies, j.Violations)
 		}
+	}
+}
+
+// The last answer of a follower with a backlog is from before the leader's last entry.
+func TestACopyIsJudgedByALaterAnswer(t *testing.T) {
+	const answersAt = 20 * time.Second
+	var j Judge
+	for at := step; at <= answersAt; at += step {
+		if len(j.Violations) > 0 {
+			t.Fatalf("judged without an answer: %v", j.Violations)
+		}
+		v := healthy()
+		v[2].Stored, v[2].Applied, v[2].ApplyTime, v[2].Age = 99, 1, time.Second, at%answersAt
+		j.Observe(Moment{At: at, Acknowledged: at, Voters: v})
+	}
+	if len(j.Violations) != 1 {
+		t.Errorf("the follower still lacks the entry; violations: %v", j.Violations)
 	}
 }
 

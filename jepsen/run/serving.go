@@ -54,6 +54,8 @@ type seat struct {
 	first, last host.Stats
 	answered    int
 	installs    bool
+	// asked is when the last answer was asked for. A starved node takes seconds for one.
+	asked time.Duration
 	// copyTime and applyTime are the means for one entry, of the last process that has had many without starving.
 	copyTime, applyTime time.Duration
 	// suspected says that the node may have led when it went away, and succeeded that a leader was known since.
@@ -115,30 +117,35 @@ func plotPauses(pauses []majority.Pause) []byte {
 	})
 }
 
-// appendAlways is one caller of the SDK, so a pause includes its search for the leader.
+// appendAlways calls one client of the SDK, so a pause includes its search for the leader. The appends overlap:
+// under full load each one waits behind those of others, which is no pause of the cluster.
 func (w *servingWatch) appendAlways(ctx context.Context) {
+	var appends sync.WaitGroup
+	defer appends.Wait()
 	for pause.For(ctx, lookInterval) {
-		if _, err := w.operator.Append(ctx, client.Draft{Timeline: "pulse", Sender: "pulse"}); err == nil {
-			w.mu.Lock()
-			w.acknowledged = w.recorder.Now()
-			w.mu.Unlock()
-		}
+		appends.Go(func() {
+			if _, err := w.operator.Append(ctx, client.Draft{Timeline: "pulse", Sender: "pulse"}); err == nil {
+				w.mu.Lock()
+				defer w.mu.Unlock()
+				w.acknowledged = w.recorder.Now()
+			}
+		})
 	}
 }
 
 // ask keeps one seat current.
 func (w *servingWatch) ask(ctx context.Context, i int) {
-	for asked := time.Now(); pause.For(ctx, pausedAsking); {
+	for asked := w.recorder.Now(); pause.For(ctx, pausedAsking); {
 		w.mu.Lock()
 		s, calm := w.seats[i], w.recorder.Now()-w.acknowledged < pausedAsking
 		lags := s.votes && slices.ContainsFunc(w.seats, func(other seat) bool {
 			return other.last.LastLogIndex > s.last.LastLogIndex+manyEntries
 		})
 		w.mu.Unlock()
-		if calm && !lags && s.answered == s.pid && time.Since(asked) < calmAsking {
+		if calm && !lags && s.answered == s.pid && w.recorder.Now()-asked < calmAsking {
 			continue
 		}
-		asked = time.Now()
+		asked = w.recorder.Now()
 		stats, err := s.node.Stats(ctx)
 		if err != nil || stats.LastLogIndex == 0 || s.node.PID() != s.pid {
 			continue
@@ -146,7 +153,7 @@ func (w *servingWatch) ask(ctx context.Context, i int) {
 		votes := s.votes || calm && nemesis.Votes(ctx, w.operator, s.node) == nil
 		w.mu.Lock()
 		if w.seats[i].node == s.node {
-			w.seats[i].votes = votes
+			w.seats[i].votes, w.seats[i].asked = votes, asked
 			w.seats[i].note(s.pid, stats)
 		}
 		w.mu.Unlock()
@@ -218,8 +225,8 @@ func (s *seat) voter(now time.Duration, leader host.Stats) majority.Voter {
 	slowdown := time.Duration(s.node.Slowdown())
 	v := majority.Voter{
 		ID: string(s.node.ID()), Notice: majority.NoticeSilent, Leads: s.answered == s.pid && s.last.Leads,
-		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex,
-		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown,
+		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex, Age: now - s.asked,
+		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown, Applying: s.last.Applying,
 	}
 	switch {
 	case s.pid == 0:

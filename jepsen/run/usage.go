@@ -22,7 +22,7 @@ const (
 
 // longArgs are the settings of the nodes in a long run. The caches have fixed sizes, so that longLimits hold on any
 // machine. With the default memtable, a node would be killed again before it has replayed its log. The filter
-// holds 500 million message ids.
+// holds 400 million message ids.
 var longArgs = []string{
 	"--store-cache=256MiB", "--store-buffer=32MiB", "--store-heads=32MiB", "--id-filter=1GiB", "--disk-reserve=384MiB",
 	"--trailing-time=10s", "--trailing-bytes=2GiB",
