@@ -177,7 +177,7 @@ func (t *movedTimeline) redact(ctx context.Context, id tidemark.MessageID) error
 		return err
 	case !t.Update:
 		t.past.warnf("the source has deleted message %q of %s; --update redacts it", id, t.id)
-	case t.taken() || !t.was.shared && !isImported(&held):
+	case t.taken() || !t.was.shared && (t.seemsForeign() || !isImported(&held)):
 		t.past.warnf("the source has deleted message %q of %s; the one here may be another, and stays", id, t.id)
 	default:
 		return t.revise(ctx, &held, nil)

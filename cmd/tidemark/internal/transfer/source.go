@@ -98,8 +98,11 @@ func (t *movedTimeline) holdsAnyOf(ctx context.Context, batch []*staging.Entry) 
 
 // seemsForeign reports that the stage has old messages, and that the timeline has none of its messages. After an
 // erasure, an expiry or a trim, a repeated import looks the same as the import of another conversation. So it must
-// neither fail nor admit anybody.
-func (t *movedTimeline) seemsForeign() bool { return t.hasOld && t.ours == 0 && t.spots.least == 0 }
+// neither fail nor admit anybody. Only the source of a personal chat proves which conversation it is.
+func (t *movedTimeline) seemsForeign() bool {
+	proven := t.source.Private() && sourceOf(&t.found).Is(t.source)
+	return t.hasOld && t.ours == 0 && t.spots.least == 0 && !proven
+}
 
 // doubtful reports that the timeline may be another conversation. That also holds if all messages of the stage are
 // older than a trimmed timeline which does not name its source: it may have got the id of a deleted one.

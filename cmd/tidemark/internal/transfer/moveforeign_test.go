@@ -1,0 +1,39 @@
+package transfer_test
+
+import (
+	"testing"
+
+	"tidemark"
+	"tidemark/cmd/tidemark/internal/transfer"
+	"tidemark/internal/exchange/staging"
+)
+
+// updateTrimmed imports the messages 70 and 71 with some entries, and trims the timeline. Then it updates it from
+// those entries, an older message and further ones.
+func (s *site) updateTrimmed(first tidemark.SeqID, both []staging.Entry, further ...staging.Entry) {
+	s.Helper()
+	wantTexts(s.T, move(s.Context(), s.T, s.c, append(messages(string(room), 70, 71), both...)...), "2 new")
+	s.must(s.c.Trim(s.Context(), room, first))
+	run := transfer.Move{KeepTimes: true, Update: true, Progress: func(int) {}}
+	run.Rejected = func(e *staging.Error) { s.Error(e) }
+	entries := append(append(further, message(string(room), 1)), both...)
+	s.must(run.Run(s.Context(), s.c, stageOf(s.T, entries)))
+}
+
+func TestASkippedHistoryRedactsNothingOfAnotherImport(t *testing.T) {
+	t.Parallel()
+	s, deleted := newSite(t), message(string(room), 2)
+	deleted.Kind, deleted.ID = staging.Deletion, "71"
+	s.updateTrimmed(2, nil, deleted)
+	if got := string(s.message(deleted.ID).Payload); got != "text 71" {
+		t.Errorf("the message has the text %q", got)
+	}
+}
+
+func TestAPersonalChatNeedsNoMessageInCommon(t *testing.T) {
+	t.Parallel()
+	s, source := newSite(t), staging.PrivateSource("chat", "alice", "bob")
+	settings := staging.Entry{Kind: staging.Settings, Draft: tidemark.Draft{Timeline: room}, Source: source}
+	s.updateTrimmed(3, []staging.Entry{settings}, member(room, "bob"))
+	s.wantParticipants("bob")
+}
