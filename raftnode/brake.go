@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"tidemark/internal/failstop/pause"
+	"tidemark/raftnode/internal/membership"
 	"tidemark/raftnode/peer"
 )
 
@@ -111,8 +112,8 @@ func (b *brake) run(r *raft.Raft) {
 func (b *brake) check(term uint64, before map[string]laggard) map[string]laggard {
 	ctx, cancel := b.peers.clients.Within(b.ctx, b.cfg.checkInterval(), 1)
 	defer cancel()
-	own := b.machine.Applied().Index
-	infos, silent := b.peers.surveyWithErrors(ctx, b.members.configuration())
+	c, own := b.members.configuration(), b.machine.Applied().Index
+	infos, silent := b.peers.surveyWithErrors(ctx, c)
 	for id := range silent {
 		b.replication.update(id, term, func(member *replica) { member.backlog = 0 })
 	}
@@ -127,7 +128,8 @@ func (b *brake) check(term uint64, before map[string]laggard) map[string]laggard
 		}
 		b.replication.update(id, term, func(member *replica) {
 			member.backlog, member.backlogLimit = info.BacklogBytes, cmp.Or(info.BacklogLimit, math.MaxUint64)
-			member.leftBehind = laggards[id].isLeftBehind()
+			// A new member lags because of its snapshot, and would lag as much after another one.
+			member.leftBehind = laggards[id].isLeftBehind() && membership.IsVoter(c, id)
 		})
 	}
 	return laggards

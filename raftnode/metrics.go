@@ -173,7 +173,7 @@ func (m *Metrics) watch(n *Node) (stop func()) {
 		func() float64 { return float64(n.machine.DurableIndex()) })
 	gauge("backlog_bytes", "Size of the committed entries that wait to be applied.",
 		func() float64 { return float64(n.fsm.backlog()) })
-	gauge("write_share", "The part of the time in which this node may write: below 1 while a voter must catch up.",
+	gauge("write_share", "The part of the time in which this node may write: below 1 while a member must catch up.",
 		n.brake.share)
 	gauge("last_log_index", "Last index of the log.", func() float64 { return float64(n.raft.LastIndex()) })
 	gauge("first_log_index", "First index of the log.", func() float64 { return float64(n.logs.FirstIndex()) })
