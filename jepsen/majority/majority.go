@@ -1,7 +1,7 @@
 // Package majority judges the promise that a majority that is up serves:
 //
 //	If a majority of the voters runs and can reach each other, appends succeed within two seconds after a lost
-//	leader is noticed, plus the time for that majority to copy the log and for its fittest voter to apply it.
+//	leader is noticed, plus the time for that majority to copy what it lacks and its fittest voter to apply it.
 //	Nothing that is left to apply holds up a vote or a copy. Excepted is a majority that needs a voter which
 //	missed a change of membership, installs a snapshot, or runs 0.6.
 //
@@ -68,7 +68,7 @@ type Voter struct {
 	Age time.Duration
 	// CopyTime and ApplyTime are what it needs to store and to apply one entry.
 	CopyTime, ApplyTime time.Duration
-	// Applying is how long its process has spent on applying entries. It is 0 where ApplyTime is exact, and no mean.
+	// Applying is how long its process has spent on applying entries. Leave it 0 if ApplyTime is exact.
 	Applying time.Duration
 }
 
@@ -206,7 +206,8 @@ func (t *tenure) follow(last, m *Moment, set uint) {
 	var lacks []time.Duration
 	for i, v := range m.Voters {
 		if was := &last.Voters[i]; !begins && was.Applied < t.goal {
-			t.spent[i] += max(0, v.Applying-was.Applying) // a new process counts from 0
+			// A new process counts from 0, and the first answer also covers time from before the pause.
+			t.spent[i] = min(t.spent[i]+max(0, v.Applying-was.Applying), m.At-max(m.Acknowledged, t.since))
 		}
 		if set&(1<<i) != 0 {
 			lacks = append(lacks, t.spent[i]+v.lacks(longest))

@@ -29,7 +29,10 @@ const (
 	// manyEntries are also enough for a mean.
 	manyEntries = 32
 	// startPatience is how long a process may open its files. It counts as up from then on, even if it says nothing.
+	// The judge waits as long for any other answer.
 	startPatience = 10 * time.Second
+	// appendPatience is how long an append may take if it is to end a pause.
+	appendPatience = 5 * time.Second
 )
 
 // servingWatch asks the cluster for appends all the time, and shows it to a majority.Judge.
@@ -124,6 +127,8 @@ func (w *servingWatch) appendAlways(ctx context.Context) {
 	defer appends.Wait()
 	for pause.For(ctx, lookInterval) {
 		appends.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, appendPatience)
+			defer cancel()
 			if _, err := w.operator.Append(ctx, client.Draft{Timeline: "pulse", Sender: "pulse"}); err == nil {
 				w.mu.Lock()
 				defer w.mu.Unlock()
@@ -225,7 +230,8 @@ func (s *seat) voter(now time.Duration, leader host.Stats) majority.Voter {
 	slowdown := time.Duration(s.node.Slowdown())
 	v := majority.Voter{
 		ID: string(s.node.ID()), Notice: majority.NoticeSilent, Leads: s.answered == s.pid && s.last.Leads,
-		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex, Age: now - s.asked,
+		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex,
+		Age:      min(now-s.asked, startPatience),
 		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown, Applying: s.last.Applying,
 	}
 	switch {

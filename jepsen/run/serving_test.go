@@ -40,6 +40,13 @@ func TestWhenAProcessCountsAsUp(t *testing.T) {
 	}
 }
 
+func TestSilenceExcusesNoCopyForEver(t *testing.T) {
+	s := seat{node: namedNode{}, votes: true, pid: 1}
+	if age := s.voter(time.Hour, host.Stats{}).Age; age != startPatience {
+		t.Errorf("the judge waits %v for an answer", age)
+	}
+}
+
 // The counters of a process begin at 0, but its indexes do not.
 func TestTimesOfAnEntryOutlastARestart(t *testing.T) {
 	s := seat{node: namedNode{}}
