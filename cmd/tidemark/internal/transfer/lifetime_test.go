@@ -49,6 +49,9 @@ func TestALateRepeatSetsTheLifetime(t *testing.T) {
 func TestASkippedHistoryChangesNoConversationOfAnotherImport(t *testing.T) {
 	t.Parallel()
 	const joins = `{"timeline":"t/c","participant":{"user":%q,"role":"writer","first_seq_id":1}}` + "\n"
+	const state = `{"timeline":"t/c","recipients":["inbox/eve"]}
+{"timeline":"t/c","timeline_attributes":{"title":"other"}}
+`
 	first := strings.Replace(lifetimeLine, "3600", "1576800000", 1) +
 		lineOf(1, "one", "") + lineOf(2, "two", "") + fmt.Sprintf(joins, "dee")
 	for reason, file := range map[string]string{
@@ -62,8 +65,16 @@ func TestASkippedHistoryChangesNoConversationOfAnotherImport(t *testing.T) {
 			if reason == "trim" {
 				s.must(s.c.Trim(t.Context(), room, 2))
 			}
-			got := s.load("kept", strings.Replace(file, "2020-01-01", "2019-01-01", 1)+fmt.Sprintf(joins, "bob"))
+			got := s.load("kept", strings.Replace(file, "2020-01-01", "2019-01-01", 1)+fmt.Sprintf(joins, "bob")+state)
 			s.wantParticipants("dee")
+			if head, err := s.c.Timeline(t.Context(), room); err != nil || head.Attributes["title"] != "" {
+				t.Errorf("the attributes are %v: %v", head.Attributes, err)
+			}
+			for recipient, err := range s.c.Recipients(t.Context(), room) {
+				if s.must(recipient, err); recipient == "inbox/eve" {
+					t.Error("eve gets the later messages")
+				}
+			}
 			s.hasLifetime(1576800000 * time.Second)
 			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
 		})

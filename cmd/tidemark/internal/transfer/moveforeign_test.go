@@ -37,3 +37,38 @@ func TestAPersonalChatNeedsNoMessageInCommon(t *testing.T) {
 	s.updateTrimmed(3, []staging.Entry{settings}, member(room, "bob"))
 	s.wantParticipants("bob")
 }
+
+func TestADeletionWithoutATimeRedactsNoLiveMessage(t *testing.T) {
+	t.Parallel()
+	s, deleted := newSite(t), message(string(room), 1)
+	deleted.Kind, deleted.ID = staging.Deletion, "live"
+	deleted.Time, deleted.ClientTime = tidemark.NoTime, tidemark.NoTime
+	s.say("live")
+	run := transfer.Move{KeepTimes: true, Update: true, Progress: func(int) {}, Rejected: func(*staging.Error) {}}
+	s.must(run.Run(s.Context(), s.c, stageOf(t, []staging.Entry{deleted})))
+	if got := string(s.message("live").Payload); got != "live" {
+		t.Errorf("the message has the text %q", got)
+	}
+}
+
+func TestFilesStillDecideAfterAnOverruledImport(t *testing.T) {
+	t.Parallel()
+	s, bob := newSite(t), member(room, "bob")
+	export := []staging.Entry{
+		{Kind: staging.Settings, Draft: tidemark.Draft{Timeline: room}, Source: "chat"},
+		message(string(room), 1), member(room, "dee"),
+	}
+	wantTexts(t, move(s.Context(), t, s.c, export...), "1 new")
+	s.must(s.c.Trim(s.Context(), room, 2))
+	run := transfer.Move{KeepTimes: true, Overrule: true, Progress: func(int) {}, Rejected: func(*staging.Error) {}}
+	s.must(run.Run(s.Context(), s.c, stageOf(t, append(export, bob))))
+	s.wantParticipants("bob dee")
+
+	bob.Join.Role = tidemark.Reader
+	wantTexts(t, move(s.Context(), t, s.c, append(export, bob, message(string(room), 70))...), "1 new")
+	for p, err := range s.c.Participants(s.Context(), room) {
+		if s.must(p, err); p.User == "bob" && p.Role != tidemark.Reader {
+			t.Errorf("bob is a %s", p.Role)
+		}
+	}
+}

@@ -208,7 +208,7 @@ func (s *survey) compareMessages(ctx context.Context) error {
 		}
 		switch sent := staged.time.Go(); {
 		case held.Revises != nil && (held.Revises.Compacted || held.Revises.Expired || isImportedRevision(&held)):
-		case has && (sourceTime(&held).Equal(sent) || held.ClientTime.Equal(sent)):
+		case has && !sent.IsZero() && (sourceTime(&held).Equal(sent) || held.ClientTime.Equal(sent)):
 			r.shared = true
 			listed[held.SeqID] = staged.allReactions
 			r.otherNames = r.otherNames || held.Sender != staged.sender && held.Sender != ""
