@@ -19,7 +19,7 @@ PAGE_SIZES := --aged=10000000 --duration=20s --warmup=15s --plain=2m --participa
 	--search-messages=500000 --archive-rounds=3 --failover-flags=--trials=5 \
 	--rush-flags='--users 5000 --online 1250 --duration 30s --first-rate 200 --large' \
 	--systems=tidemark,nats,nats-default,redis,postgres,postgres-sync
-bench-all: ## write every table of docs/reference/benchmarks.md, in about 80 minutes; it continues where it stopped; BENCHFLAGS=flags
+bench-all: ## write every table of docs/reference/benchmarks.md; it continues where it stopped; BENCHFLAGS=flags
 	$(SUITE) all --resume --page ../docs/reference/benchmarks.md $(PAGE_SIZES) $(BENCHFLAGS)
 	$(DRAW_DEVICE)
 
