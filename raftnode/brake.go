@@ -114,10 +114,13 @@ func (b *brake) check(term uint64, before map[string]laggard) map[string]laggard
 	defer cancel()
 	c, own := b.members.configuration(), b.machine.Applied().Index
 	infos, silent := b.peers.surveyWithErrors(ctx, c)
+	laggards := map[string]laggard{}
 	for id := range silent {
+		if was := before[id]; was.isLeftBehind() { // a starved member often answers late
+			laggards[id] = was.observe(was.applied, was.leastLag)
+		}
 		b.replication.update(id, term, func(member *replica) { member.backlog = 0 })
 	}
-	laggards := map[string]laggard{}
 	for id, info := range infos {
 		if !info.Standby && lags(&info, own) {
 			was := cmp.Or(before[id], laggard{leastLag: math.MaxUint64})

@@ -197,3 +197,54 @@ func TestAFullBacklogGetsOnlyTheLogThatTheMajorityNeeds(t *testing.T) {
 		}
 	})
 }
+
+func TestAVoterStaysLeftBehindWhenItMissesASurvey(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := newLoadedCluster(t, 6*entryTime, nil)
+		c.write(50 * time.Second)
+		c.network.isolate(c.slow.id)
+		c.write(3 * time.Second)
+		c.network.heal(c.slow.id)
+		if rate := c.write(30 * time.Second); rate < 0.95 {
+			t.Errorf("writers have %.2f of their rate", rate)
+		}
+	})
+}
+
+// Its backlog gets too old for the deadline of erasure, so a voter would get a snapshot.
+func TestANewMemberThatIsLeftBehindGetsNoSnapshot(t *testing.T) {
+	bubble.Run(t, func(t *testing.T) {
+		c := newLoadedCluster(t, entryTime, func(cfg *Config) { cfg.EraseAfter = 3 * time.Minute })
+		node := c.join("new")
+		var slowTime atomic.Int64
+		node.machine.mu.Lock()
+		node.machine.entryTime = func() time.Duration { return time.Duration(slowTime.Load()) }
+		node.machine.mu.Unlock()
+		if err := c.first.AddMember(testContext(t), node.id, node.address); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "it keeps up", func() bool { return node.pace.reason() == "" })
+
+		slowTime.Store(int64(6 * entryTime))
+		if rate := c.write(20 * time.Second); rate > 0.95 {
+			t.Fatalf("writers have %.2f of their rate, so the brake was never on", rate)
+		}
+		if rate := c.write(50 * time.Second); rate < 0.95 {
+			t.Fatalf("writers have %.2f of their rate, so it is not left behind", rate)
+		}
+		if last := node.logs.LastIndex(); last+50 > c.first.logs.LastIndex() {
+			t.Fatalf("its log reaches %d, and the leader's %d", last, c.first.logs.LastIndex())
+		}
+		// A log that was never cut is sent from its beginning.
+		if err := c.first.EraseLog(testContext(t), 3); c.first.logs.FirstIndex() <= 1 {
+			t.Fatalf("the log was not cut: %v", err)
+		}
+		time.Sleep(testTimeout)
+
+		slowTime.Store(0)
+		c.agree()
+		if index := node.machine.Applied().InstalledIndex; index > 0 {
+			t.Errorf("it has installed a snapshot at %d", index)
+		}
+	})
+}
