@@ -150,7 +150,7 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 			err = importDialogs(ctx, past, &dialogs, &summary)
 			return summary, err
 		case err != nil:
-		case timeline == summary.failing && record.Blocks == nil:
+		case record.Blocks == nil && (timeline == summary.failing || record.OfParticipants() && past.shields(timeline)):
 			h.report(0)
 		case (record.Dialog != nil || record.Cursor != nil) && timeline == r.inbox.latest:
 			past.leaveOut("dialogs and cursors in timelines with inbox entries")
@@ -339,6 +339,8 @@ func (h *History) send(ctx context.Context, past *past, p *part, summary *Summar
 				past.warnOfErased(m.Sender)
 			}
 		}
+		// A trim keeps only the digest of the last message that it removes, so nothing proves an earlier one.
+		past.setForeign(p.timeline, last.SeqID+1 < past.of(p.timeline).first)
 		summary.Messages += n
 		summary.Duplicates += imported.Duplicates
 		h.report(n)

@@ -58,17 +58,9 @@ type Summary struct {
 	Failed  []error
 	Elapsed time.Duration
 
-	// failing is the timeline of the last error in Failed.
+	// failing is the timeline of the last error in Failed, and failed has those of all.
 	failing tidemark.TimelineID
-	skipped map[tidemark.TimelineID]bool
-}
-
-// skip keeps the dialogs, cursors, attributes and recipients of the file from a timeline.
-func (s *Summary) skip(timeline tidemark.TimelineID) {
-	if s.skipped == nil {
-		s.skipped = map[tidemark.TimelineID]bool{}
-	}
-	s.skipped[timeline] = true
+	failed  map[tidemark.TimelineID]bool
 }
 
 // fail records why a timeline cannot be imported. A later error replaces the earlier one: lines are
@@ -77,7 +69,10 @@ func (s *Summary) fail(timeline tidemark.TimelineID, err error) {
 	if timeline == s.failing {
 		s.Failed = s.Failed[:len(s.Failed)-1]
 	}
-	s.skip(timeline)
+	if s.failed == nil {
+		s.failed = map[tidemark.TimelineID]bool{}
+	}
+	s.failed[timeline] = true
 	s.failing, s.Failed = timeline, append(s.Failed, fmt.Errorf("timeline %q: %w", timeline, err))
 }
 

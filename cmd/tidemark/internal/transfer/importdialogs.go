@@ -67,8 +67,8 @@ func beginDialogs(ctx context.Context, p *past, id tidemark.TimelineID, summary 
 		return nil, err
 	}
 	return &timelineDialogs{
-		absent:  err != nil && !p.of(id).deleted && !summary.skipped[id],
-		locator: newLocator(p, id), summary: summary, skipped: err != nil || summary.skipped[id],
+		absent:  err != nil && !p.of(id).deleted && !summary.failed[id],
+		locator: newLocator(p, id), summary: summary, skipped: err != nil || summary.failed[id] || p.shields(id),
 		repeated: head.Attributes[dialogsAttribute] != "" && !p.overrule,
 	}, nil
 }

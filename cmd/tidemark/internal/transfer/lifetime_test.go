@@ -70,11 +70,7 @@ func TestASkippedHistoryChangesNoConversationOfAnotherImport(t *testing.T) {
 			if head, err := s.c.Timeline(t.Context(), room); err != nil || head.Attributes["title"] != "" {
 				t.Errorf("the attributes are %v: %v", head.Attributes, err)
 			}
-			for recipient, err := range s.c.Recipients(t.Context(), room) {
-				if s.must(recipient, err); recipient == "inbox/eve" {
-					t.Error("eve gets the later messages")
-				}
-			}
+			s.lacksRecipient("inbox/eve")
 			s.hasLifetime(1576800000 * time.Second)
 			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
 		})

@@ -72,3 +72,28 @@ func TestFilesStillDecideAfterAnOverruledImport(t *testing.T) {
 		}
 	}
 }
+
+// The cluster can compare no message of the file, because it has trimmed even the digest of the last one.
+func TestAHistoryFromBeforeATrimOpensNoConversation(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	wantTexts(t, move(s.Context(), t, s.c, append(messages(string(room), 70, 73), member(room, "dee"))...), "4 new")
+	s.must(s.c.Trim(s.Context(), room, 4))
+	got := s.load("history", lineOf(1, "old", "")+lifetimeLine+
+		`{"timeline":"t/c","participant":{"user":"bob","role":"writer","first_seq_id":1}}
+{"timeline":"t/c","recipients":["inbox/eve"]}
+`)
+	wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+	s.wantParticipants("dee")
+	s.hasLifetime(0)
+	s.lacksRecipient("inbox/eve")
+}
+
+func (s *site) lacksRecipient(inbox tidemark.TimelineID) {
+	s.Helper()
+	for recipient, err := range s.c.Recipients(s.Context(), room) {
+		if s.must(recipient, err); recipient == inbox {
+			s.Errorf("%s gets the later messages", inbox)
+		}
+	}
+}

@@ -148,18 +148,12 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 			t.remark("conversations without participants, which need a table of members", 1)
 		}
 	}
-	if t.doubtful() && !t.Overrule {
-		t.count(func() { t.summary.skip(t.id) })
-	}
-	if t.seemsForeign() && !t.Overrule {
-		if t.timer > 0 || t.lifetime > 0 {
-			t.past.warnf("%s keeps its timer and its lifetime, because the files have no message in common with it; "+
-				"tidemark update sets them", t.id)
-		}
-		return nil
-	}
 	if err := t.noteMarks(ctx); err != nil {
 		return err
+	}
+	t.past.setForeign(t.id, t.staysForeign())
+	if (t.timer > 0 || t.lifetime > 0) && t.past.shields(t.id) {
+		return nil
 	}
 	if err := t.past.setTimer(ctx, t.id, t.timer); err != nil {
 		return err
@@ -355,7 +349,7 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 		t.remark("conversations with too many participants for fan-out", 1)
 	}
 	t.membership.doubtful = t.doubtful()
-	t.membership.foreign = t.seemsForeign() && !t.Overrule
+	t.membership.foreign = t.staysForeign()
 	joined, err := t.membership.apply(ctx, change)
 	if err != nil {
 		return err

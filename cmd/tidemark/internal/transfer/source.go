@@ -104,6 +104,8 @@ func (t *movedTimeline) seemsForeign() bool {
 	return t.hasOld && t.ours == 0 && t.spots.least == 0 && !proven
 }
 
+func (t *movedTimeline) staysForeign() bool { return t.seemsForeign() && !t.Overrule }
+
 // doubtful reports that the timeline may be another conversation. That also holds if all messages of the stage are
 // older than a trimmed timeline which does not name its source: it may have got the id of a deleted one.
 func (t *movedTimeline) doubtful() bool {
