@@ -112,7 +112,11 @@ func TestRepeatedImportKeepsDeletions(t *testing.T) {
 
 		// Its id goes to another conversation.
 		s.quiet("participants conv/t/c --add zoe --message hello")
-		s.want(exit.OK, again("dan"), "ann is not added")
+		if same := again("dan"); strings.Contains(same, "--history") {
+			s.want(exit.OK, same, "conv/t/c stays as it is")
+		} else {
+			s.want(exit.OK, same, "ann is not added")
+		}
 		s.lacks("read conv/t/c", "text")
 		if later := again("dan", "eve"); strings.Contains(later, "--keep-times ") {
 			s.want(exit.OK, later, "eve is not added", "no message in common")

@@ -339,8 +339,9 @@ func (h *History) send(ctx context.Context, past *past, p *part, summary *Summar
 				past.warnOfErased(m.Sender)
 			}
 		}
-		// A trim keeps only the digest of the last message that it removes, so nothing proves an earlier one.
-		past.setForeign(p.timeline, last.SeqID+1 < past.of(p.timeline).first)
+		// A removed message proves nothing about later ones, whose conversation may only have got the same id.
+		was := past.of(p.timeline)
+		past.setForeign(p.timeline, last.SeqID < min(was.first, was.last))
 		summary.Messages += n
 		summary.Duplicates += imported.Duplicates
 		h.report(n)

@@ -89,6 +89,18 @@ func TestAHistoryFromBeforeATrimOpensNoConversation(t *testing.T) {
 	s.lacksRecipient("inbox/eve")
 }
 
+func TestAHistoryOpensNoConversationThatHasGotItsID(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	wantTexts(t, s.load("history", lineOf(1, "old", "")), "1 new")
+	s.must(s.c.DeleteTimeline(s.Context(), room))
+	s.say("another conversation")
+	got := s.load("history", lineOf(1, "old", "")+
+		`{"timeline":"t/c","participant":{"user":"bob","role":"writer","first_seq_id":1}}`+"\n")
+	wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+	s.wantParticipants("")
+}
+
 func (s *site) lacksRecipient(inbox tidemark.TimelineID) {
 	s.Helper()
 	for recipient, err := range s.c.Recipients(s.Context(), room) {
