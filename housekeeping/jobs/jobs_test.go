@@ -11,18 +11,23 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/raftlog"
 )
 
 // world is a node that leads, and that clients use all the time unless it is quiet.
 type world struct {
 	*Runner
 	follows, doubts, quiet atomic.Bool
+	starts                 atomic.Bool
 	asked                  atomic.Uint64
 }
 
 func (w *world) IsLeader() bool { return !w.follows.Load() }
 
 func (w *world) AgreedTime() (time.Time, error) {
+	if w.starts.Load() {
+		return time.Now(), raftlog.ErrClockUnknown
+	}
 	if w.doubts.Load() {
 		return time.Now(), errors.New("doubt")
 	}
@@ -214,4 +219,25 @@ func TestAFailingJobBacksOffAndPassesItsTurnOn(t *testing.T) {
 			t.Errorf("the job is %+v, and the next one has done %d steps", s, steps.Load())
 		}
 	})
+}
+
+// A node leads a moment before it knows the cluster clock. A job that took that for a doubt would report a failure.
+func TestJobWaitsUntilTheClockIsKnown(t *testing.T) {
+	w := newWorld(100)
+	var doubts []error
+	job := w.Add(Job{Clock: TrustedClockInPart, Every: time.Second, Pending: always,
+		Step: func(context.Context, tidemark.Time) (bool, error) {
+			_, doubt := w.AgreedTime()
+			doubts = append(doubts, doubt)
+			return false, nil
+		}})
+	w.starts.Store(true)
+	if job.Work(t.Context()); len(doubts) != 0 || job.held {
+		t.Fatalf("the job has run with %v, or has warned: %v", doubts, job.held)
+	}
+	w.starts.Store(false)
+	w.doubts.Store(true)
+	if job.Work(t.Context()); len(doubts) != 1 || !job.held {
+		t.Errorf("with clocks that disagree, the job has run with %v, and has warned: %v", doubts, job.held)
+	}
 }

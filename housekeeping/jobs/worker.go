@@ -2,8 +2,11 @@ package jobs
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
+
+	"tidemark/internal/raftlog"
 )
 
 // Worker runs one job. Its methods are safe for concurrent use, but for Work.
@@ -134,6 +137,9 @@ func (w *Worker) Work(ctx context.Context) (more bool) {
 
 func (w *Worker) step(ctx context.Context) (more bool) {
 	now, doubt := w.now()
+	if errors.Is(doubt, raftlog.ErrClockUnknown) {
+		return false
+	}
 	w.logDoubt(doubt)
 	if doubt != nil && w.job.Clock == TrustedClock || !w.beginStep() {
 		return false

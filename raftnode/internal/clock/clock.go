@@ -3,7 +3,6 @@
 package clock
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"tidemark"
+	"tidemark/internal/raftlog"
 	"tidemark/raftnode/peer"
 )
 
@@ -283,22 +283,25 @@ func (c *Clock) Offset(id string) (ahead, within time.Duration, known bool) {
 // disagreement returns why nothing may be deleted by age according to this clock, or nil.
 func (c *Clock) disagreement(voters []string) error {
 	if !c.Started() {
-		return errors.New("this node does not know the cluster clock yet: " +
-			"no majority of the voters has reported its time")
+		return fmt.Errorf("%w: no majority of the voters has reported its time", raftlog.ErrClockUnknown)
 	}
-	agree, why := 0, ""
+	agree, wrong, why := 0, false, ""
 	for _, id := range voters {
 		ahead, within, known := c.Offset(id)
 		switch {
 		case !known:
 			why += fmt.Sprintf("; %s has not reported its time", id)
 		case ahead.Abs()+within > clockAgreement:
+			wrong = true
 			why += fmt.Sprintf("; the clock of %s is off by %s", id, ahead.Round(time.Millisecond))
 		default:
 			agree++
 		}
 	}
 	if agree <= len(voters)/2 {
+		if !wrong {
+			return fmt.Errorf("%w%s", raftlog.ErrClockUnknown, why)
+		}
 		return fmt.Errorf("the clocks of %d of %d voters are within %s of the cluster clock, "+
 			"and a majority must be%s", agree, len(voters), clockAgreement, why)
 	}

@@ -1,12 +1,14 @@
 package clock
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"tidemark"
+	"tidemark/internal/raftlog"
 	"tidemark/raftnode/peer"
 )
 
@@ -285,5 +287,22 @@ func BenchmarkClusterClock(b *testing.B) {
 	c.steer([]string{"n1"})
 	for b.Loop() {
 		c.read()
+	}
+}
+
+func TestUnknownClockIsNoWrongClock(t *testing.T) {
+	t.Parallel()
+	m := &machines{wrong: map[string]time.Duration{"n2": day}}
+	c := m.clock(tidemark.NoTime)
+	if err := c.disagreement([]string{"n1"}); !errors.Is(err, raftlog.ErrClockUnknown) {
+		t.Errorf("before the start: %v", err)
+	}
+	c.steer([]string{"n1"})
+	if err := c.disagreement([]string{"n1", "n2"}); !errors.Is(err, raftlog.ErrClockUnknown) {
+		t.Errorf("with a new voter: %v", err)
+	}
+	m.tell(c, "n2", 0)
+	if err := c.disagreement([]string{"n1", "n2", "n3"}); err == nil || errors.Is(err, raftlog.ErrClockUnknown) {
+		t.Errorf("with a wrong clock and an unknown one: %v", err)
 	}
 }
