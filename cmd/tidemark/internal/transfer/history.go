@@ -195,7 +195,7 @@ type historyTimeline struct {
 func (r *historyRun) turnTo(ctx context.Context, id tidemark.TimelineID, participants *roster) error {
 	ended := r.current
 	r.current = historyTimeline{id: id}
-	if ended.lifetime == 0 {
+	if ended.lifetime == 0 || r.past.shields(ended.id) {
 		return nil
 	}
 	if ended.id == r.summary.failing {
@@ -339,9 +339,7 @@ func (h *History) send(ctx context.Context, past *past, p *part, summary *Summar
 				past.warnOfErased(m.Sender)
 			}
 		}
-		// A removed message proves nothing about later ones, whose conversation may only have got the same id.
-		was := past.of(p.timeline)
-		past.setForeign(p.timeline, last.SeqID < min(was.first, was.last))
+		past.setForeign(p.timeline, past.of(p.timeline).mayReplace(last, p.trimmed))
 		summary.Messages += n
 		summary.Duplicates += imported.Duplicates
 		h.report(n)

@@ -6,6 +6,7 @@ import (
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/staging"
+	"tidemark/testbed/bare"
 )
 
 // updateTrimmed imports the messages 70 and 71 with some entries, and trims the timeline. Then it updates it from
@@ -73,32 +74,55 @@ func TestFilesStillDecideAfterAnOverruledImport(t *testing.T) {
 	}
 }
 
-// The cluster can compare no message of the file, because it has trimmed even the digest of the last one.
-func TestAHistoryFromBeforeATrimOpensNoConversation(t *testing.T) {
+// The cluster can compare no message of the file, or only one that is not of the present conversation.
+func TestAHistoryOpensNoOtherConversation(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
-	wantTexts(t, move(s.Context(), t, s.c, append(messages(string(room), 70, 73), member(room, "dee"))...), "4 new")
-	s.must(s.c.Trim(s.Context(), room, 4))
-	got := s.load("history", lineOf(1, "old", "")+lifetimeLine+
-		`{"timeline":"t/c","participant":{"user":"bob","role":"writer","first_seq_id":1}}
+	live := func(s *site) {
+		wantTexts(s.T, move(s.Context(), s.T, s.c, messages(string(room), 70, 73)...), "4 new")
+	}
+	deleted := func(s *site) {
+		wantTexts(s.T, s.load("history", lineOf(1, "old", "")), "1 new")
+		s.must(s.c.DeleteTimeline(s.Context(), room))
+	}
+	old := lineOf(1, "old", "")
+	emptied := `{"timeline":"t/c","seq_id":2,"server_time":"2020-01-01T00:00:00Z","trimmed":true,"digest":"` +
+		tidemark.Digest{1}.String() + `"}` + "\n"
+	for name, test := range map[string]struct {
+		before func(*site)
+		line   string
+	}{
+		"from before a trim":  {func(s *site) { live(s); s.must(s.c.Trim(s.Context(), room, 4)) }, old},
+		"of an emptied group": {live, emptied},
+		"reused id":           {func(s *site) { deleted(s); s.say("another conversation") }, old},
+		"reused id, silent":   {deleted, old},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t)
+			test.before(s)
+			dee := bare.Change(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "dee"}}})
+			s.must(s.c.SetParticipants(s.Context(), room, dee))
+			got := s.load("history", lifetimeLine+test.line+
+				`{"timeline":"t/c","participant":{"user":"bob","role":"writer","first_seq_id":1}}
 {"timeline":"t/c","recipients":["inbox/eve"]}
 `)
-	wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
-	s.wantParticipants("dee")
-	s.hasLifetime(0)
-	s.lacksRecipient("inbox/eve")
+			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+			s.wantParticipants("dee")
+			s.hasLifetime(0)
+			s.lacksRecipient("inbox/eve")
+		})
+	}
 }
 
-func TestAHistoryOpensNoConversationThatHasGotItsID(t *testing.T) {
+func TestAnAppendThatAddsNothingGivesNoRecipient(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	wantTexts(t, s.load("history", lineOf(1, "old", "")), "1 new")
-	s.must(s.c.DeleteTimeline(s.Context(), room))
-	s.say("another conversation")
-	got := s.load("history", lineOf(1, "old", "")+
-		`{"timeline":"t/c","participant":{"user":"bob","role":"writer","first_seq_id":1}}`+"\n")
+	s.say("one")
+	s.say("two")
+	s.must(s.c.Trim(s.Context(), room, 2))
+	got := s.load("appended", lineOf(1, "old", "")+`{"timeline":"t/c","recipients":["inbox/eve"]}`+"\n")
 	wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
-	s.wantParticipants("")
+	s.lacksRecipient("inbox/eve")
 }
 
 func (s *site) lacksRecipient(inbox tidemark.TimelineID) {

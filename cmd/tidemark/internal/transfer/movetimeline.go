@@ -151,7 +151,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if err := t.noteMarks(ctx); err != nil {
 		return err
 	}
-	t.past.setForeign(t.id, t.staysForeign())
+	t.past.setForeign(t.id, t.doubtful() && !t.Overrule)
 	if (t.timer > 0 || t.lifetime > 0) && t.past.shields(t.id) {
 		return nil
 	}

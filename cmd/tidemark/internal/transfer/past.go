@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"time"
 
 	"tidemark"
 	"tidemark/client"
@@ -70,7 +71,15 @@ type before struct {
 	known, deleted bool
 	first, last    tidemark.SeqID
 	// exists is also true of a timeline that has only attributes.
-	exists bool
+	exists  bool
+	created time.Time
+}
+
+// mayReplace reports whether the timeline may be another conversation than that of a history which ends with m. A
+// message that the timeline or the history has removed proves nothing about what came later under the same id.
+func (b before) mayReplace(m *client.Message, trimmed bool) bool {
+	removed := trimmed || m.SeqID < b.first
+	return removed && (m.SeqID < b.last || m.SeqID == b.last && m.ServerTime.Before(b.created))
 }
 
 // past finds out what the cluster has removed. It is safe for concurrent use.
@@ -251,9 +260,12 @@ func (p *past) heads(ctx context.Context, ids []tidemark.TimelineID) (map[tidema
 	found := make(map[tidemark.TimelineID]before, len(ids))
 	var empty []tidemark.TimelineID
 	err := p.sync(ctx, ids, math.MaxInt64, func(t *client.SyncedTimeline) {
-		found[t.Timeline.ID] = before{known: true, first: t.Timeline.First, last: t.Timeline.Last, exists: exists(t)}
-		if t.Timeline.Last == 0 {
-			empty = append(empty, t.Timeline.ID)
+		head := &t.Timeline
+		found[head.ID] = before{
+			known: true, first: head.First, last: head.Last, exists: exists(t), created: head.CreatedTime,
+		}
+		if head.Last == 0 {
+			empty = append(empty, head.ID)
 		}
 	})
 	if err == nil {
