@@ -112,10 +112,10 @@ func TestRepeatedImportKeepsDeletions(t *testing.T) {
 
 		// Its id goes to another conversation.
 		s.quiet("participants conv/t/c --add zoe --message hello")
-		if same := again("dan"); strings.Contains(same, "--history") {
-			s.want(exit.OK, same, "conv/t/c stays as it is")
-		} else {
+		if same := again("dan"); strings.Contains(same, "mattermost ") || strings.Contains(same, "--keep-times ") {
 			s.want(exit.OK, same, "ann is not added")
+		} else {
+			s.want(exit.OK, same, "conv/t/c stays as it is")
 		}
 		s.lacks("read conv/t/c", "text")
 		if later := again("dan", "eve"); strings.Contains(later, "--keep-times ") {

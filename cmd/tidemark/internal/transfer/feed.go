@@ -39,6 +39,8 @@ type feeder struct {
 	stretch   stretch
 	// lifetimes has those that were looked up in the cluster.
 	lifetimes map[tidemark.TimelineID]time.Duration
+	// shared is true of the trimmed timelines that have a message of the file.
+	shared map[tidemark.TimelineID]bool
 	// summary has the lines that were not sent.
 	summary Summary
 	// dialogs belongs to read until run has returned.
@@ -141,6 +143,9 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 		if err := f.turnTo(feeding, tidemark.TimelineID(p.participants.Timeline)); err != nil {
 			return err
 		}
+		if f.past.shields(f.stretch.id) {
+			return nil
+		}
 		f.stretch.lifetime = cmp.Or(p.participants.Lifetime(), f.stretch.lifetime)
 		return f.participants.add(ctx, p.participants, p.line)
 	}
@@ -161,6 +166,7 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if appends {
 		appends, err = f.renumber(feeding, p)
 	}
+	f.compare(p.draft.Timeline, appends)
 	if err != nil || !appends {
 		f.past.progress()
 		return err
@@ -180,6 +186,15 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	f.stretch.unsettled = append(f.stretch.unsettled, unsettled{p.draft.ID, f.last})
 	f.stretch.settle(ctx, max(len(f.stretch.unsettled)-cap(f.slots), 0)) // Those have freed their slots.
 	return nil
+}
+
+// compare shields a trimmed timeline until a message of the file is found in it or appended to it: it may be another
+// conversation. A salvage is of the same cluster.
+func (f *feeder) compare(id tidemark.TimelineID, appends bool) {
+	if was := f.past.of(id); was.first > 1 && !f.past.salvaging && !f.shared[id] {
+		f.shared[id] = appends || f.stretch.least > 0
+		f.past.setForeign(id, !f.shared[id])
+	}
 }
 
 func (f *feeder) skip(err *exchange.LineError) {

@@ -45,7 +45,7 @@ func (f *feeder) turnTo(ctx context.Context, id tidemark.TimelineID) error {
 		return nil
 	}
 	f.stretch = stretch{locator: newLocator(f.past, id)}
-	if s.lifetime == 0 {
+	if s.lifetime == 0 || f.past.shields(s.id) {
 		return nil
 	}
 	s.settle(ctx, len(s.unsettled))

@@ -315,6 +315,11 @@ func (h *History) send(ctx context.Context, past *past, p *part, summary *Summar
 	if err := p.lookBack(ctx, past); err != nil {
 		return err
 	}
+	if p.trimmed && past.of(p.timeline).outlasts(&p.messages[0]) {
+		past.setForeign(p.timeline, true)
+		past.leaveOut("ends of emptied timelines that are older than the timeline here")
+		return nil
+	}
 	c := past.c
 	for messages := range slices.Chunk(p.messages, historyMessages) {
 		n, last := len(messages), &messages[len(messages)-1]

@@ -134,7 +134,7 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 	f := &feeder{
 		Import: i, past: past, participants: &roster{past: past, renumbered: true}, flight: flight, slots: slots,
 		timelines: map[tidemark.TimelineID]*repeats{}, stretch: stretch{locator: newLocator(past, "")},
-		lifetimes: map[tidemark.TimelineID]time.Duration{},
+		lifetimes: map[tidemark.TimelineID]time.Duration{}, shared: map[tidemark.TimelineID]bool{},
 	}
 	defer f.dialogs.Close()
 	go func() {

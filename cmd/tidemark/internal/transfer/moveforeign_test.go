@@ -1,7 +1,10 @@
 package transfer_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/transfer"
@@ -93,6 +96,7 @@ func TestAHistoryOpensNoOtherConversation(t *testing.T) {
 	}{
 		"from before a trim":  {func(s *site) { live(s); s.must(s.c.Trim(s.Context(), room, 4)) }, old},
 		"of an emptied group": {live, emptied},
+		"emptied later":       {func(s *site) { s.say("another"); s.must(s.c.Trim(s.Context(), room, 2)) }, emptied},
 		"reused id":           {func(s *site) { deleted(s); s.say("another conversation") }, old},
 		"reused id, silent":   {deleted, old},
 	} {
@@ -114,15 +118,38 @@ func TestAHistoryOpensNoOtherConversation(t *testing.T) {
 	}
 }
 
-func TestAnAppendThatAddsNothingGivesNoRecipient(t *testing.T) {
+func TestAnImportThatAddsNothingOpensNoTrimmedTimeline(t *testing.T) {
+	eachRenumberingWay(t, func(s *site, way string) {
+		const joins = `{"timeline":"t/c","participant":{"user":%q,"role":"writer","first_seq_id":1}}` + "\n"
+		wantTexts(s.T, s.load(way, lineOf(1, "one", "")+lineOf(2, "two", "")+fmt.Sprintf(joins, "dee")), "2 new")
+		s.must(s.c.Trim(s.Context(), room, 2))
+		old := strings.Replace(lineOf(1, "old", ""), "2020", "2019", 1)
+		got := s.load(way, old+fmt.Sprintf(joins, "bob")+`{"timeline":"t/c","recipients":["inbox/eve"]}`+"\n")
+		wantTexts(s.T, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+		s.wantParticipants("dee")
+		s.lacksRecipient("inbox/eve")
+	})
+}
+
+func TestAnAppendOpensNoTrimmedTimelineWithASource(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	s.say("one")
-	s.say("two")
+	settings := staging.Entry{Kind: staging.Settings, Draft: tidemark.Draft{Timeline: room}, Source: "chat"}
+	wantTexts(t, move(s.Context(), t, s.c, append(messages(string(room), 70, 71), settings, member(room, "dee"))...), "2 new")
 	s.must(s.c.Trim(s.Context(), room, 2))
-	got := s.load("appended", lineOf(1, "old", "")+`{"timeline":"t/c","recipients":["inbox/eve"]}`+"\n")
-	wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
-	s.lacksRecipient("inbox/eve")
+	run := transfer.Move{Progress: func(int) {}, Rejected: func(e *staging.Error) { t.Error(e) }}
+	s.must(run.Run(s.Context(), s.c, stageOf(t, []staging.Entry{settings, message(string(room), 1), member(room, "bob")})))
+	s.wantParticipants("dee")
+}
+
+func TestALateRepeatSetsTheLifetimeOfATrimmedTimeline(t *testing.T) {
+	eachRenumberingWay(t, func(s *site, way string) {
+		file := lineOf(1, "one", "") + lineOf(2, "two", "")
+		wantTexts(s.T, s.load(way, file), "2 new")
+		s.must(s.c.Trim(s.Context(), room, 2))
+		wantTexts(s.T, s.load(way, lifetimeLine+file), "0 new, 0 reactions, 0 rejected, <nil>")
+		s.hasLifetime(time.Hour)
+	})
 }
 
 func (s *site) lacksRecipient(inbox tidemark.TimelineID) {

@@ -151,7 +151,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if err := t.noteMarks(ctx); err != nil {
 		return err
 	}
-	t.past.setForeign(t.id, t.doubtful() && !t.Overrule)
+	t.past.setForeign(t.id, t.staysForeign())
 	if (t.timer > 0 || t.lifetime > 0) && t.past.shields(t.id) {
 		return nil
 	}
@@ -202,7 +202,8 @@ func (t *movedTimeline) importBatch(ctx context.Context, batch []*staging.Entry)
 	}
 	t.hasMessages = true
 	t.keepsTimes = t.KeepTimes && batch[0].Time != tidemark.NoTime
-	t.hasOld = t.hasOld || t.keepsTimes && t.isOld(batch[0])
+	mayLeaveOut := t.keepsTimes || wasTrimmed(&t.found) && batch[0].Time != tidemark.NoTime
+	t.hasOld = t.hasOld || mayLeaveOut && t.isOld(batch[0])
 	defer t.Progress(len(batch))
 	batch, err := t.withoutExpired(ctx, t.withoutOldPlaceholders(batch))
 	if err != nil {

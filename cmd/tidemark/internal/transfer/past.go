@@ -71,8 +71,8 @@ type before struct {
 	known, deleted bool
 	first, last    tidemark.SeqID
 	// exists is also true of a timeline that has only attributes.
-	exists  bool
-	created time.Time
+	exists            bool
+	created, lastTime time.Time
 }
 
 // mayReplace reports whether the timeline may be another conversation than that of a history which ends with m. A
@@ -80,6 +80,12 @@ type before struct {
 func (b before) mayReplace(m *client.Message, trimmed bool) bool {
 	removed := trimmed || m.SeqID < b.first
 	return removed && (m.SeqID < b.last || m.SeqID == b.last && m.ServerTime.Before(b.created))
+}
+
+// outlasts reports that the timeline is empty, and was in use after m although m has a higher SeqID. The cluster would
+// continue it after m, and has nothing to compare.
+func (b before) outlasts(m *client.Message) bool {
+	return b.last > 0 && b.first > b.last && m.SeqID > b.last && m.ServerTime.Before(b.lastTime)
 }
 
 // past finds out what the cluster has removed. It is safe for concurrent use.
@@ -262,7 +268,8 @@ func (p *past) heads(ctx context.Context, ids []tidemark.TimelineID) (map[tidema
 	err := p.sync(ctx, ids, math.MaxInt64, func(t *client.SyncedTimeline) {
 		head := &t.Timeline
 		found[head.ID] = before{
-			known: true, first: head.First, last: head.Last, exists: exists(t), created: head.CreatedTime,
+			known: true, first: head.First, last: head.Last, exists: exists(t),
+			created: head.CreatedTime, lastTime: head.LastTime,
 		}
 		if head.Last == 0 {
 			empty = append(empty, head.ID)

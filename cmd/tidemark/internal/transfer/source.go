@@ -104,13 +104,13 @@ func (t *movedTimeline) seemsForeign() bool {
 	return t.hasOld && t.ours == 0 && t.spots.least == 0 && !proven
 }
 
-func (t *movedTimeline) staysForeign() bool { return t.seemsForeign() && !t.Overrule }
+func (t *movedTimeline) staysForeign() bool { return t.doubtful() && !t.Overrule }
 
 // doubtful reports that the timeline may be another conversation. That also holds if all messages of the stage are
 // older than a trimmed timeline which does not name its source: it may have got the id of a deleted one.
 func (t *movedTimeline) doubtful() bool {
-	return t.seemsForeign() ||
-		t.hasMessages && t.ours == 0 && !t.emptied && wasTrimmed(&t.found) && sourceOf(&t.found) == ""
+	unshared := t.hasMessages && t.ours == 0 && t.spots.least == 0
+	return t.seemsForeign() || unshared && !t.emptied && wasTrimmed(&t.found) && sourceOf(&t.found) == ""
 }
 
 // label gives the timeline its source and its labels. One that is missing beside a source was removed in the cluster.
