@@ -117,6 +117,9 @@ func (m *Metrics) addSeries() {
 	} {
 		m.election.Campaigns.WithLabelValues(cause)
 	}
+	for _, agreed := range []string{"true", "false"} {
+		m.election.Canvasses.WithLabelValues(agreed)
+	}
 	for _, reason := range peer.Reasons() {
 		m.refusals.WithLabelValues(reason.String())
 	}

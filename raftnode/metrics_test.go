@@ -18,3 +18,13 @@ func TestEachReasonOfARefusalHasASeriesFromTheStart(t *testing.T) {
 		}
 	}
 }
+
+func TestBothOutcomesOfACanvassHaveASeriesFromTheStart(t *testing.T) {
+	t.Parallel()
+	canvasses := NewMetrics(nil).election.Canvasses
+	for _, agreed := range []string{"true", "false"} {
+		if !canvasses.Delete(prometheus.Labels{"agreed": agreed}) {
+			t.Errorf("agreed=%s has no series", agreed)
+		}
+	}
+}
