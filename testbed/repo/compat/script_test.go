@@ -224,13 +224,14 @@ func (r *scriptRun) request(method, url string, words []string) (status int, tex
 			r.note("has the header %s", name)
 		}
 	}
-	switch {
-	case kind == "text/event-stream":
+	if kind == "text/event-stream" {
 		r.noteEvents(response.Body)
-	case strings.HasSuffix(url, "/metrics"):
-		r.noteMetrics(response.Body)
-	default:
-		text = string(must(io.ReadAll(response.Body))(r.t))
+		return response.StatusCode, ""
+	}
+	text = string(must(io.ReadAll(response.Body))(r.t))
+	if strings.HasSuffix(url, "/metrics") {
+		r.noteMetrics(strings.NewReader(text))
+	} else {
 		r.noteJSON("", text)
 	}
 	return response.StatusCode, text
