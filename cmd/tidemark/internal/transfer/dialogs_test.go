@@ -15,6 +15,7 @@ import (
 	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/testbed/bare"
+	"tidemark/testbed/bubble"
 	"tidemark/testbed/wait"
 )
 
@@ -296,7 +297,10 @@ func TestAnImportThatMakesAChannelCanBeRepeated(t *testing.T) {
 }
 
 func TestAnImportLooksUpManyDialogsAtOnce(t *testing.T) {
-	t.Parallel()
+	bubble.Run(t, testAnImportLooksUpManyDialogsAtOnce)
+}
+
+func testAnImportLooksUpManyDialogsAtOnce(t *testing.T) {
 	const users = 1100
 	file := lineOf(1, "first", "") + lineOf(2, "second", "")
 	var dialogs string

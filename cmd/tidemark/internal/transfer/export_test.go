@@ -32,9 +32,7 @@ func connect(t *testing.T, more ...client.Option) (context.Context, *client.Clie
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	t.Cleanup(cancel)
-	return ctx, c
+	return t.Context(), c
 }
 
 // exported returns the lines of an export.

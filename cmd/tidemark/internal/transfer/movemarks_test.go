@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"tidemark"
+	"tidemark/testbed/bubble"
 )
 
 func withOneMoreReply(file string) string {
@@ -15,7 +16,10 @@ func withOneMoreReply(file string) string {
 }
 
 func TestUpdateMakesNoCallsForEachMember(t *testing.T) {
-	t.Parallel()
+	bubble.Run(t, testUpdateMakesNoCallsForEachMember)
+}
+
+func testUpdateMakesNoCallsForEachMember(t *testing.T) {
 	s := newSite(t)
 	var file string
 	for i := range 300 { // They sort before bob, whose marks therefore come with a second command.

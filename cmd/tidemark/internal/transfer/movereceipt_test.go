@@ -9,6 +9,7 @@ import (
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/chats"
 	"tidemark/testbed/bare"
+	"tidemark/testbed/bubble"
 )
 
 func bulkUser(name string) string {
@@ -27,8 +28,9 @@ func emptyPosts(n int) string {
 	return old.String()
 }
 
-func TestUpdateCostsByWhatIsNew(t *testing.T) {
-	t.Parallel()
+func TestUpdateCostsByWhatIsNew(t *testing.T) { bubble.Run(t, testUpdateCostsByWhatIsNew) }
+
+func testUpdateCostsByWhatIsNew(t *testing.T) {
 	s := newSite(t)
 	file := emptyPosts(3000) + posts()
 	s.imports(keeping, file, 3003, 0)

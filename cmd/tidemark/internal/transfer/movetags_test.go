@@ -20,6 +20,7 @@ import (
 	"tidemark/internal/exchange/staging/stagingtest"
 	pb "tidemark/rpc/tidemarkv1"
 	"tidemark/testbed/bare"
+	"tidemark/testbed/bubble"
 	"tidemark/testbed/rpctest"
 )
 
@@ -71,7 +72,7 @@ func newSite(t *testing.T) *site {
 		return next(ctx, method, request, reply, conn, options...)
 	}
 	c, err := client.New(rpctest.Start(t, 1, rpctest.Options{}).Addresses(),
-		client.WithDialOptions(grpc.WithChainUnaryInterceptor(intercept)))
+		client.WithDialOptions(bubble.DialOption(t), grpc.WithChainUnaryInterceptor(intercept)))
 	s.must(c, err)
 	t.Cleanup(func() { c.Close() })
 	s.c = c
