@@ -20,6 +20,7 @@ import (
 	"tidemark/housekeeping"
 	"tidemark/internal/exchange"
 	pb "tidemark/rpc/tidemarkv1"
+	"tidemark/testbed/bubble"
 	"tidemark/testbed/rpctest"
 )
 
@@ -27,12 +28,15 @@ import (
 func connect(t *testing.T, more ...client.Option) (context.Context, *client.Client) {
 	t.Helper()
 	options := rpctest.Options{Housekeeping: func(_ string, o *housekeeping.Options) { o.Interval = 20 * time.Millisecond }}
+	more = append(more, client.WithDialOptions(bubble.DialOption(t)))
 	c, err := client.New(rpctest.Start(t, 1, options).Addresses(), more...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	return t.Context(), c
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	t.Cleanup(cancel)
+	return ctx, c
 }
 
 // exported returns the lines of an export.
@@ -53,7 +57,10 @@ func exported(t *testing.T, file io.Reader) (records []exchange.Record) {
 // Retention does not break an export that runs at the same time. The timeline begins with what is
 // left, and can be verified from there.
 func TestExportOfWhatIsTrimmedMeanwhile(t *testing.T) {
-	t.Parallel()
+	bubble.Run(t, testExportOfWhatIsTrimmedMeanwhile)
+}
+
+func testExportOfWhatIsTrimmedMeanwhile(t *testing.T) {
 	const messages, kept = 3000, 5
 	ctx, c := connect(t)
 	var last *client.Pending

@@ -15,6 +15,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange"
+	"tidemark/testbed/bubble"
 )
 
 // A line without a timeline is an error, not one of the lines that are left out.
@@ -48,8 +49,9 @@ func TestHistoryOfNoTimelineIsRefused(t *testing.T) {
 // edits and redactions, even across the calls of an import, a trimmed start, and an end without
 // messages. Inboxes are left out, and reported. An inbox's own messages arrive once, and are
 // named in a warning. The import can be repeated, and continues when the source does.
-func TestHistoryIsTheSame(t *testing.T) {
-	t.Parallel()
+func TestHistoryIsTheSame(t *testing.T) { bubble.Run(t, testHistoryIsTheSame) }
+
+func testHistoryIsTheSame(t *testing.T) {
 	ctx, from := connect(t)
 	_, to := connect(t)
 	live(ctx, t, from)
