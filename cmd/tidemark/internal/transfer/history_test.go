@@ -54,6 +54,7 @@ func TestHistoryIsTheSame(t *testing.T) { bubble.Run(t, testHistoryIsTheSame) }
 func testHistoryIsTheSame(t *testing.T) {
 	ctx, from := connect(t)
 	_, to := connect(t)
+	time.Sleep(123 * time.Nanosecond) // A bubble begins at a full second.
 	live(ctx, t, from)
 	for round := range 2 {
 		if round == 1 {
@@ -62,6 +63,7 @@ func testHistoryIsTheSame(t *testing.T) {
 			mustAppend(ctx, t, from, client.Draft{Timeline: "d", Payload: []byte("behind those that are gone")})
 		}
 		file, total := exportAll(ctx, t, from), 0
+		time.Sleep(time.Second) // The clock of a bubble would otherwise give the copy the times of the original.
 		for again := range 2 {
 			summary, err := (&transfer.History{}).Run(ctx, to, exchange.NewReader(bytes.NewReader(file)))
 			if err != nil {
