@@ -115,11 +115,11 @@ func TestRepeatedImportKeepsDeletions(t *testing.T) {
 		if same := again("dan"); strings.Contains(same, "mattermost ") || strings.Contains(same, "--keep-times ") {
 			s.want(exit.OK, same, "ann is not added")
 		} else {
-			s.want(exit.OK, same, "conv/t/c stays as it is")
+			s.want(exit.OK, same, "conv/t/c keeps its participants and settings")
 		}
 		s.lacks("read conv/t/c", "text")
 		if later := again("dan", "eve"); strings.Contains(later, "--keep-times ") {
-			s.want(exit.OK, later, "eve is not added", "no message in common")
+			s.want(exit.OK, later, "eve is not added", "another conversation")
 		}
 		s.lacks("participants conv/t/c", "ann", "bob", "cyd", "dan", "eve")
 	})

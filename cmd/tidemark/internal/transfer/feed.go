@@ -39,8 +39,7 @@ type feeder struct {
 	stretch   stretch
 	// lifetimes has those that were looked up in the cluster.
 	lifetimes map[tidemark.TimelineID]time.Duration
-	// shared is true of the trimmed timelines that have a message of the file.
-	shared map[tidemark.TimelineID]bool
+	openings  map[tidemark.TimelineID]opening
 	// summary has the lines that were not sent.
 	summary Summary
 	// dialogs belongs to read until run has returned.
@@ -143,8 +142,8 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 		if err := f.turnTo(feeding, tidemark.TimelineID(p.participants.Timeline)); err != nil {
 			return err
 		}
-		if f.past.shields(f.stretch.id) {
-			return nil
+		if err := f.judge(feeding, f.stretch.id); err != nil || f.past.shields(f.stretch.id) {
+			return err
 		}
 		f.stretch.lifetime = cmp.Or(p.participants.Lifetime(), f.stretch.lifetime)
 		return f.participants.add(ctx, p.participants, p.line)
@@ -166,8 +165,8 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if appends {
 		appends, err = f.renumber(feeding, p)
 	}
-	f.compare(p.draft.Timeline, appends)
 	if err != nil || !appends {
+		f.meet(p.draft.Timeline, false)
 		f.past.progress()
 		return err
 	}
@@ -182,19 +181,11 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if f.last, err = f.past.c.AppendAsync(ctx, draft); err != nil {
 		return &exchange.LineError{Line: p.line, Err: err}
 	}
-	f.flight <- sent{p.line, f.last, p.tagging.IsReaction(), draft.Timer.At != 0} // It has room for every slot.
+	answer := f.meet(p.draft.Timeline, true)
+	f.flight <- sent{p.line, f.last, p.tagging.IsReaction(), draft.Timer.At != 0, answer} // It has room for every slot.
 	f.stretch.unsettled = append(f.stretch.unsettled, unsettled{p.draft.ID, f.last})
 	f.stretch.settle(ctx, max(len(f.stretch.unsettled)-cap(f.slots), 0)) // Those have freed their slots.
 	return nil
-}
-
-// compare shields a trimmed timeline until a message of the file is found in it or appended to it: it may be another
-// conversation. A salvage is of the same cluster.
-func (f *feeder) compare(id tidemark.TimelineID, appends bool) {
-	if was := f.past.of(id); was.first > 1 && !f.past.salvaging && !f.shared[id] {
-		f.shared[id] = appends || f.stretch.least > 0
-		f.past.setForeign(id, !f.shared[id])
-	}
 }
 
 func (f *feeder) skip(err *exchange.LineError) {

@@ -45,8 +45,11 @@ func (f *feeder) turnTo(ctx context.Context, id tidemark.TimelineID) error {
 		return nil
 	}
 	f.stretch = stretch{locator: newLocator(f.past, id)}
-	if s.lifetime == 0 || f.past.shields(s.id) {
+	if s.lifetime == 0 {
 		return nil
+	}
+	if err := f.judge(ctx, s.id); err != nil || f.past.shields(s.id) {
+		return err
 	}
 	s.settle(ctx, len(s.unsettled))
 	if err := f.participants.send(ctx); err != nil {

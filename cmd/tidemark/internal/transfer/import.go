@@ -108,6 +108,8 @@ type sent struct {
 	pending *client.Pending
 	// reaction says that it is one of an export, and timed that the message has an expiry.
 	reaction, timed bool
+	// answer is that of an opening, or nil.
+	answer chan<- tidemark.SeqID
 }
 
 // Run imports all lines. Within each timeline it keeps their order. After an error it stops
@@ -134,7 +136,7 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 	f := &feeder{
 		Import: i, past: past, participants: &roster{past: past, renumbered: true}, flight: flight, slots: slots,
 		timelines: map[tidemark.TimelineID]*repeats{}, stretch: stretch{locator: newLocator(past, "")},
-		lifetimes: map[tidemark.TimelineID]time.Duration{}, shared: map[tidemark.TimelineID]bool{},
+		lifetimes: map[tidemark.TimelineID]time.Duration{}, openings: map[tidemark.TimelineID]opening{},
 	}
 	defer f.dialogs.Close()
 	go func() {
@@ -162,6 +164,11 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 			err = fmt.Errorf("%w; later lines were in flight, and %d of them are imported", err, later)
 		}
 	}
+	for id := range f.openings {
+		if err == nil && !f.dialogs.Empty() {
+			err = f.judge(ctx, id)
+		}
+	}
 	if err == nil {
 		err = importDialogs(ctx, past, &f.dialogs, &summary)
 	}
@@ -173,6 +180,12 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 
 func (i *Import) collect(s sent, summary *Summary) error {
 	result, err := s.pending.Wait(context.Background()) // ends with the context of the append
+	if s.answer != nil {
+		if err == nil {
+			s.answer <- result.SeqID
+		}
+		close(s.answer)
+	}
 	if s.reaction && reactionRefused(err) {
 		summary.leaveOut(refusedReactions, 1)
 		return nil

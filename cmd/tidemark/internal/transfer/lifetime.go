@@ -95,7 +95,7 @@ func (p *past) setLifetime(
 	case p.overrule:
 	case has != imported || err != nil && p.of(id).deleted:
 		why = "the cluster has changed or deleted it"
-	case imported == "" && head.Last >= max(head.First, 1) && (least == 0 || least > head.First):
+	case imported == "" && startsBefore(&head, least):
 		why = "that would remove messages which this import has not brought"
 	}
 	if why != "" {

@@ -72,7 +72,7 @@ func TestASkippedHistoryChangesNoConversationOfAnotherImport(t *testing.T) {
 			}
 			s.lacksRecipient("inbox/eve")
 			s.hasLifetime(1576800000 * time.Second)
-			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "another conversation")
 		})
 	}
 }

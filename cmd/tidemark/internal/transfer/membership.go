@@ -227,7 +227,7 @@ func (m *membership) objection(ctx context.Context, user tidemark.Principal, oth
 	case !certain:
 		return "who may have left, which their trimmed or unreadable inboxes do not tell", err
 	case m.doubtful:
-		return "of a conversation that has no message in common with its timeline", err
+		return "of what may be another conversation", err
 	}
 	return "", err
 }

@@ -71,7 +71,7 @@ func TestHistoryOfErasedUsersOpensNoTrimmedConversation(t *testing.T) {
 	}
 	s.must(s.c.Import(t.Context(), room, tidemark.Digest{}, live))
 	s.must(s.c.Trim(t.Context(), room, 2))
-	wantTexts(t, s.move(keeping, chats.ReadMattermost, bulkHead+posts()), "0 new", "no message in common")
+	wantTexts(t, s.move(keeping, chats.ReadMattermost, bulkHead+posts()), "0 new", "another conversation")
 	s.wantParticipants("")
 }
 
@@ -83,7 +83,7 @@ func TestHistoryOfErasedUsersOpensNoConversationOfAnotherImport(t *testing.T) {
 	wantTexts(t, s.move(keeping, chats.ReadMattermost, other), "2 new")
 	got := s.move(keeping, chats.ReadMattermost, bulkHead+posts())
 	s.wantParticipants("dee")
-	wantTexts(t, got, "0 new", "no message in common")
+	wantTexts(t, got, "0 new", "another conversation")
 }
 
 func TestHistoryOfErasedUsersCanBeImportedAgain(t *testing.T) {

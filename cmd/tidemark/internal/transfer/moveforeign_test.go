@@ -110,7 +110,7 @@ func TestAHistoryOpensNoOtherConversation(t *testing.T) {
 				`{"timeline":"t/c","participant":{"user":"bob","role":"writer","first_seq_id":1}}
 {"timeline":"t/c","recipients":["inbox/eve"]}
 `)
-			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+			wantTexts(t, got, "0 new, 0 reactions, 0 rejected, <nil>", "another conversation")
 			s.wantParticipants("dee")
 			s.hasLifetime(0)
 			s.lacksRecipient("inbox/eve")
@@ -125,7 +125,7 @@ func TestAnImportThatAddsNothingOpensNoTrimmedTimeline(t *testing.T) {
 		s.must(s.c.Trim(s.Context(), room, 2))
 		old := strings.Replace(lineOf(1, "old", ""), "2020", "2019", 1)
 		got := s.load(way, old+fmt.Sprintf(joins, "bob")+`{"timeline":"t/c","recipients":["inbox/eve"]}`+"\n")
-		wantTexts(s.T, got, "0 new, 0 reactions, 0 rejected, <nil>", "no message in common")
+		wantTexts(s.T, got, "0 new, 0 reactions, 0 rejected, <nil>", "another conversation")
 		s.wantParticipants("dee")
 		s.lacksRecipient("inbox/eve")
 	})
@@ -159,4 +159,88 @@ func (s *site) lacksRecipient(inbox tidemark.TimelineID) {
 			s.Errorf("%s gets the later messages", inbox)
 		}
 	}
+}
+
+const bobJoins = `{"timeline":"t/c","participant":{"user":"bob","role":"writer","first_seq_id":1}}` + "\n"
+
+// laterLine is a message that was written after all that the timeline has.
+func laterLine(seq int, text string) string {
+	return strings.Replace(lineOf(seq, text, ""), "2020-01-01T00:00:00Z", time.Now().UTC().Format(time.RFC3339Nano), 1)
+}
+
+func TestLaterMessagesOpenNoLiveConversation(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(*site){
+		"whole":    func(*site) {},
+		"trimmed":  func(s *site) { s.must(s.c.Trim(s.Context(), room, 2)) },
+		"redacted": func(s *site) { s.must(s.c.Redact(s.Context(), room, 1)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			eachRenumberingWay(t, func(s *site, way string) {
+				s.say("first")
+				s.say("secret")
+				change(s)
+				file := laterLine(1, "later") + strings.Replace(lineOf(1, "between", ""), "t/c", "t/other", 1) +
+					bobJoins + `{"timeline":"t/c","recipients":["inbox/eve"]}` + "\n"
+				for _, added := range []string{"2 new", "0 new"} {
+					wantTexts(s.T, s.load(way, file), added+", 0 reactions, 0 rejected, <nil>", "another conversation")
+					s.wantParticipants("")
+					s.lacksRecipient("inbox/eve")
+				}
+				s.message("later")
+			})
+		})
+	}
+}
+
+func TestAnAppendGivesALiveConversationNoRecipient(t *testing.T) {
+	eachRenumberingWay(t, func(s *site, way string) {
+		s.say("secret")
+		got := s.load(way, laterLine(1, "later")+`{"timeline":"t/c","recipients":["inbox/eve"]}`+"\n")
+		wantTexts(s.T, got, "1 new", "another conversation")
+		s.lacksRecipient("inbox/eve")
+	})
+}
+
+func TestAnEmptyChannelOpensNoLiveConversation(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.say("secret")
+	export := []staging.Entry{
+		{Kind: staging.Settings, Draft: tidemark.Draft{Timeline: room}, Source: "chat"}, member(room, "bob"),
+	}
+	for range 2 {
+		move(s.Context(), t, s.c, export...)
+		s.wantParticipants("")
+	}
+	run := transfer.Move{KeepTimes: true, Overrule: true, Progress: func(int) {}}
+	s.must(run.Run(s.Context(), s.c, stageOf(t, export)))
+	s.wantParticipants("bob")
+}
+
+func TestATableOfMembersOpensALiveConversation(t *testing.T) {
+	eachRenumberingWay(t, func(s *site, way string) {
+		s.say("hello")
+		s.load(way, bobJoins)
+		s.wantParticipants("bob")
+	})
+}
+
+// The first import was interrupted before the participants, or had none.
+func TestARepeatedImportAddsItsParticipants(t *testing.T) {
+	eachRenumberingWay(t, func(s *site, way string) {
+		file := lineOf(1, "one", "") + lineOf(2, "two", "")
+		wantTexts(s.T, s.load(way, file), "2 new")
+		s.say("live")
+		wantTexts(s.T, s.load(way, file+bobJoins), "0 new")
+		s.wantParticipants("bob")
+	})
+}
+
+func TestAContinuationAddsItsParticipants(t *testing.T) {
+	eachRenumberingWay(t, func(s *site, way string) {
+		wantTexts(s.T, move(s.Context(), s.T, s.c, messages(string(room), 70, 71)...), "2 new")
+		wantTexts(s.T, s.load(way, laterLine(3, "later")+bobJoins), "1 new")
+		s.wantParticipants("bob")
+	})
 }

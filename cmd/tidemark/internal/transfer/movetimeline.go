@@ -20,6 +20,8 @@ type movedTimeline struct {
 	id tidemark.TimelineID
 	// found is the timeline as it was before the import, and zero if it did not exist.
 	found client.Timeline
+	// live is what beganLive says of found.
+	live bool
 	// was is zero without a survey. emptied says that this import has removed the history.
 	was     comparison
 	emptied bool
@@ -108,6 +110,9 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	}
 	if t.past.of(t.id).deleted {
 		return errDeleted
+	}
+	if t.live, err = t.past.beganLive(ctx, &t.found); err != nil {
+		return err
 	}
 	t.repeats = repeats{past: t.past, id: t.id}
 	t.membership = membership{past: t.past, id: t.id}

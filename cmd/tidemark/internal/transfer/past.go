@@ -101,7 +101,7 @@ type past struct {
 	mu        sync.Mutex
 	timelines map[tidemark.TimelineID]before
 	inboxes   map[tidemark.Principal]*departures
-	// foreign has the timelines for which the files have old messages, and none that shows both to be one conversation.
+	// foreign has the timelines that may be other conversations than those of the files.
 	foreign map[tidemark.TimelineID]bool
 	// erasures has the users that the cluster was asked about: true if it has a job that erases them.
 	erasures map[string]bool
@@ -137,25 +137,6 @@ func (p *past) of(id tidemark.TimelineID) before {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.timelines[id]
-}
-
-func (p *past) setForeign(id tidemark.TimelineID, foreign bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if delete(p.foreign, id); foreign {
-		p.foreign[id] = true
-	}
-}
-
-// shields reports whether a timeline must take nothing from the files, and then warns of that.
-func (p *past) shields(id tidemark.TimelineID) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.foreign[id] {
-		p.kept.warn(string(id) + " stays as it is, because the files have no message in common with it; " +
-			"the commands participants, recipients and update change it")
-	}
-	return p.foreign[id]
 }
 
 // erased reports whether lookAtUsers has found the user of a sender erased.

@@ -94,10 +94,19 @@ func TestAnExportHarmsNoOtherMessage(t *testing.T) {
 		s := newSite(t)
 		other := `{"timeline":"t/c","message_id":"root","sender":"ann","body":"mine"}`
 		wantTexts(t, s.load("plain", other), "1 new")
-		wantTexts(t, s.load(way, file), "2 new, 0 reactions, 1 rejected", "this import has not brought")
+		wantTexts(t, s.load(way, file), "2 new, 0 reactions, 1 rejected", "another conversation")
 		s.shows("mine; orphan; reply @bob")
 		s.hasLifetime(0)
+		s.wantParticipants("")
 	}
+}
+
+func TestAContinuationExpiresNoEarlierImport(t *testing.T) {
+	eachRenumberingWay(t, func(s *site, way string) {
+		wantTexts(s.T, move(s.Context(), s.T, s.c, messages(string(room), 70, 71)...), "2 new")
+		wantTexts(s.T, s.load(way, lifetimeLine+laterLine(3, "later")), "1 new", "this import has not brought")
+		s.hasLifetime(0)
+	})
 }
 
 func TestAnOldExportBringsNoExpiredMessage(t *testing.T) {

@@ -107,10 +107,13 @@ func (t *movedTimeline) seemsForeign() bool {
 func (t *movedTimeline) staysForeign() bool { return t.doubtful() && !t.Overrule }
 
 // doubtful reports that the timeline may be another conversation. That also holds if all messages of the stage are
-// older than a trimmed timeline which does not name its source: it may have got the id of a deleted one.
+// older than a trimmed timeline which does not name its source: it may have got the id of a deleted one. And it
+// holds for a live timeline whose start the stage lacks, even if an earlier import has added the stage's messages to it.
+// checkSource has proven a personal chat, and members alone are the operator's own order.
 func (t *movedTimeline) doubtful() bool {
 	unshared := t.hasMessages && t.ours == 0 && t.spots.least == 0
-	return t.seemsForeign() || unshared && !t.emptied && wasTrimmed(&t.found) && sourceOf(&t.found) == ""
+	follows := t.live && (t.hasMessages || t.source != "") && !t.source.Private() && startsBefore(&t.found, t.spots.least)
+	return t.seemsForeign() || !t.emptied && (follows || unshared && wasTrimmed(&t.found) && sourceOf(&t.found) == "")
 }
 
 // label gives the timeline its source and its labels. One that is missing beside a source was removed in the cluster.
