@@ -115,7 +115,7 @@ func TestRepeatedImportKeepsDeletions(t *testing.T) {
 		if same := again("dan"); strings.Contains(same, "mattermost ") || strings.Contains(same, "--keep-times ") {
 			s.want(exit.OK, same, "ann is not added")
 		} else {
-			s.want(exit.OK, same, "conv/t/c keeps its participants and settings")
+			s.want(exit.OK, same, "conv/t/c gets no participant")
 		}
 		s.lacks("read conv/t/c", "text")
 		if later := again("dan", "eve"); strings.Contains(later, "--keep-times ") {

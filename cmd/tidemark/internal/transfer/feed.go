@@ -39,7 +39,6 @@ type feeder struct {
 	stretch   stretch
 	// lifetimes has those that were looked up in the cluster.
 	lifetimes map[tidemark.TimelineID]time.Duration
-	openings  map[tidemark.TimelineID]opening
 	// summary has the lines that were not sent.
 	summary Summary
 	// dialogs belongs to read until run has returned.
@@ -142,8 +141,11 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 		if err := f.turnTo(feeding, tidemark.TimelineID(p.participants.Timeline)); err != nil {
 			return err
 		}
-		if err := f.judge(feeding, f.stretch.id); err != nil || f.past.shields(f.stretch.id) {
-			return err
+		// The line of a lifetime precedes the messages that could be compared.
+		if p.participants.Lifetime() == 0 || f.overlaps[f.stretch.id] != nil {
+			if err := f.judge(feeding, f.stretch.id); err != nil || f.past.shields(f.stretch.id) {
+				return err
+			}
 		}
 		f.stretch.lifetime = cmp.Or(p.participants.Lifetime(), f.stretch.lifetime)
 		return f.participants.add(ctx, p.participants, p.line)
@@ -166,7 +168,7 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 		appends, err = f.renumber(feeding, p)
 	}
 	if err != nil || !appends {
-		f.meet(p.draft.Timeline, false)
+		f.meet(false)
 		f.past.progress()
 		return err
 	}
@@ -181,8 +183,9 @@ func (f *feeder) send(ctx, feeding context.Context, p *parsed) error {
 	if f.last, err = f.past.c.AppendAsync(ctx, draft); err != nil {
 		return &exchange.LineError{Line: p.line, Err: err}
 	}
-	answer := f.meet(p.draft.Timeline, true)
-	f.flight <- sent{p.line, f.last, p.tagging.IsReaction(), draft.Timer.At != 0, answer} // It has room for every slot.
+	o := f.meet(true)
+	o.unanswered.Add(1)
+	f.flight <- sent{p.line, f.last, o, p.tagging.IsReaction(), draft.Timer.At != 0} // It has room for every slot.
 	f.stretch.unsettled = append(f.stretch.unsettled, unsettled{p.draft.ID, f.last})
 	f.stretch.settle(ctx, max(len(f.stretch.unsettled)-cap(f.slots), 0)) // Those have freed their slots.
 	return nil

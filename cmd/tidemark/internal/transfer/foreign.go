@@ -1,9 +1,10 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"strings"
+	"sync"
 
 	"tidemark"
 	"tidemark/client"
@@ -25,8 +26,8 @@ func (p *past) shields(id tidemark.TimelineID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.foreign[id] {
-		p.kept.warn(string(id) + " keeps its participants and settings, because the files may be of another " +
-			"conversation; the commands participants, recipients and update change them")
+		p.kept.warn(string(id) + " gets no participant, recipient, setting or mark from the files, because they " +
+			"may be of another conversation; the commands participants, recipients and update change it")
 	}
 	return p.foreign[id]
 }
@@ -37,14 +38,9 @@ func startsBefore(head *client.Timeline, least tidemark.SeqID) bool {
 	return head.Last >= max(head.First, 1) && (least == 0 || least > head.First)
 }
 
-// beganLive reports that a conversation has messages, and that neither its attributes nor its start show an import.
+// beganLive reports that a conversation has messages, and that neither a source nor its start shows an import.
 func (p *past) beganLive(ctx context.Context, head *client.Timeline) (bool, error) {
-	for key := range head.Attributes {
-		if strings.HasPrefix(key, importPrefix) {
-			return false, nil
-		}
-	}
-	if head.Last == 0 || !head.ID.HasDialogs() || p.overrule {
+	if head.Last == 0 || sourceOf(head) != "" || !head.ID.HasDialogs() || p.overrule {
 		return false, nil
 	}
 	page, err := p.c.Read(ctx, head.ID, client.Limit(maxProbes))
@@ -60,51 +56,63 @@ func (p *past) beganLive(ctx context.Context, head *client.Timeline) (bool, erro
 	return true, nil
 }
 
-// opening is where a timeline that existed before has the first message of a feeder's file.
-type opening struct {
-	// least is 0 until such a message is found, or answer was received.
-	least tidemark.SeqID
-	// answer is nil unless that message was sent. It gets the SeqID, or is closed after a refusal.
-	answer chan tidemark.SeqID
-	judged bool
-}
-
-// meet notes a message of the file, and returns nil or the channel for its answer. A salvage is of the same cluster.
-func (f *feeder) meet(id tidemark.TimelineID, appends bool) chan<- tidemark.SeqID {
-	if o := f.openings[id]; o.least > 0 || o.answer != nil || f.past.of(id).last == 0 || f.past.salvaging {
+// shieldLive makes a timeline foreign if it began live, with a message that the files lack.
+func (p *past) shieldLive(ctx context.Context, id tidemark.TimelineID, least tidemark.SeqID) error {
+	if err := p.lookAt(ctx, id); err != nil {
+		return err
+	}
+	if was := p.of(id); was.last < max(was.first, 1) || least > 0 && least <= was.first {
 		return nil
 	}
-	o := opening{least: f.stretch.least}
-	if o.least == 0 && appends {
-		o.answer = make(chan tidemark.SeqID, 1)
+	head, err := p.c.Timeline(ctx, id)
+	if err != nil && !isAbsent(err) {
+		return fmt.Errorf("look at the start of %s: %w", id, err)
 	}
-	f.openings[id] = o
-	return o.answer
+	live, err := p.beganLive(ctx, &head)
+	if live {
+		p.setForeign(id, true)
+	}
+	return err
 }
 
-// judge decides whether a timeline is foreign, if the file has had messages for it. A trimmed one is foreign until a
-// message of the file is found in it or appended to it.
+// overlap is what a timeline has of the messages that an Import has read.
+type overlap struct {
+	// found and appended are the least SeqIDs, or 0. appended belongs to Import.collect while appends are unanswered.
+	found, appended tidemark.SeqID
+	unanswered      sync.WaitGroup
+	// met says that the files have had a message, and sent that one was appended. judged says that past has the verdict.
+	met, sent, judged bool
+}
+
+func leastOf(a, b tidemark.SeqID) tidemark.SeqID { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+
+func (f *feeder) overlapOf(id tidemark.TimelineID) *overlap {
+	if f.overlaps[id] == nil {
+		f.overlaps[id] = &overlap{}
+	}
+	return f.overlaps[id]
+}
+
+// meet notes a message of the stretch.
+func (f *feeder) meet(sent bool) *overlap {
+	o := f.overlapOf(f.stretch.id)
+	o.found = leastOf(o.found, f.stretch.least)
+	o.met, o.sent, o.judged = true, o.sent || sent, false
+	return o
+}
+
+// judge decides whether a timeline is foreign. A trimmed one is so until a message of the files is found in it or
+// appended to it. Files without any message are an explicit request, and a salvage is of the same cluster.
 func (f *feeder) judge(ctx context.Context, id tidemark.TimelineID) error {
-	o, met := f.openings[id]
-	if !met || o.judged {
+	if len(f.overlaps) == 0 || f.past.salvaging || f.overlapOf(id).judged {
 		return nil
 	}
-	if o.answer != nil {
-		o.least = <-o.answer
-	}
+	o := f.overlapOf(id)
+	o.unanswered.Wait()
 	o.judged = true
-	f.openings[id] = o
-	first := f.past.of(id).first
-	foreign := o.least == 0 && o.answer == nil && first > 1
-	if !foreign && (o.least == 0 || o.least > first) {
-		head, err := f.past.c.Timeline(ctx, id)
-		if err != nil && !isAbsent(err) {
-			return fmt.Errorf("look at the start of %s: %w", id, err)
-		}
-		if foreign, err = f.past.beganLive(ctx, &head); err != nil {
-			return err
-		}
+	unshared := o.met && o.found == 0 && !o.sent && f.past.of(id).first > 1
+	if f.past.setForeign(id, unshared); unshared {
+		return nil
 	}
-	f.past.setForeign(id, foreign)
-	return nil
+	return f.past.shieldLive(ctx, id, leastOf(o.found, o.appended))
 }

@@ -145,6 +145,9 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 				return summary, err
 			}
 		}
+		if err == nil && record.OfParticipants() {
+			err = r.judgeEmpty(ctx, &record)
+		}
 		switch {
 		case errors.Is(err, io.EOF):
 			err = importDialogs(ctx, past, &dialogs, &summary)
@@ -163,7 +166,7 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 			err = participants.add(ctx, &record, line)
 			h.report(0)
 		default:
-			r.current.hasMessages = true
+			r.current.hasMessages, r.hasMessages = true, true
 			err = r.add(ctx, &record, line)
 		}
 		if err != nil {
@@ -182,6 +185,8 @@ type historyRun struct {
 	current historyTimeline
 	// begun decides what has expired, alike for a message and its edits.
 	begun time.Time
+	// hasMessages says that the file has had some, of any timeline.
+	hasMessages bool
 }
 
 // historyTimeline is what the lines of a timeline have said so far.
@@ -189,6 +194,17 @@ type historyTimeline struct {
 	id          tidemark.TimelineID
 	lifetime    time.Duration
 	hasMessages bool
+	judged      bool
+}
+
+// judgeEmpty shields a live timeline for which the file has no message that the cluster could compare. A lifetime
+// precedes the messages. A file without any message is an explicit request.
+func (r *historyRun) judgeEmpty(ctx context.Context, record *exchange.Record) error {
+	if !r.hasMessages || r.current.hasMessages || r.current.judged || record.Lifetime() > 0 {
+		return nil
+	}
+	r.current.judged = true
+	return r.past.shieldLive(ctx, r.current.id, 0)
 }
 
 // turnTo gives the timeline whose lines have ended its lifetime.

@@ -33,6 +33,9 @@ type Import struct {
 	OnlyUndated bool
 	// Salvage, if not nil, says that the lines are salvaged. It has their revisions.
 	Salvage *Salvage
+
+	// overlaps outlasts a Run, because a conversation may continue in the next file.
+	overlaps map[tidemark.TimelineID]*overlap
 }
 
 // Summary is the result of an import.
@@ -106,10 +109,9 @@ func rate(messages int, elapsed time.Duration) float64 {
 type sent struct {
 	line    int
 	pending *client.Pending
+	overlap *overlap
 	// reaction says that it is one of an export, and timed that the message has an expiry.
 	reaction, timed bool
-	// answer is that of an opening, or nil.
-	answer chan<- tidemark.SeqID
 }
 
 // Run imports all lines. Within each timeline it keeps their order. After an error it stops
@@ -133,10 +135,13 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 		}
 	})
 	past.salvaging = i.Salvage != nil
+	if i.overlaps == nil {
+		i.overlaps = map[tidemark.TimelineID]*overlap{}
+	}
 	f := &feeder{
 		Import: i, past: past, participants: &roster{past: past, renumbered: true}, flight: flight, slots: slots,
 		timelines: map[tidemark.TimelineID]*repeats{}, stretch: stretch{locator: newLocator(past, "")},
-		lifetimes: map[tidemark.TimelineID]time.Duration{}, openings: map[tidemark.TimelineID]opening{},
+		lifetimes: map[tidemark.TimelineID]time.Duration{},
 	}
 	defer f.dialogs.Close()
 	go func() {
@@ -164,10 +169,11 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 			err = fmt.Errorf("%w; later lines were in flight, and %d of them are imported", err, later)
 		}
 	}
-	for id := range f.openings {
-		if err == nil && !f.dialogs.Empty() {
+	for id, o := range i.overlaps {
+		if err == nil && !f.dialogs.Empty() && past.of(id).last > 0 {
 			err = f.judge(ctx, id)
 		}
+		o.judged = false // The next file has another past.
 	}
 	if err == nil {
 		err = importDialogs(ctx, past, &f.dialogs, &summary)
@@ -180,12 +186,10 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 
 func (i *Import) collect(s sent, summary *Summary) error {
 	result, err := s.pending.Wait(context.Background()) // ends with the context of the append
-	if s.answer != nil {
-		if err == nil {
-			s.answer <- result.SeqID
-		}
-		close(s.answer)
+	if err == nil {
+		s.overlap.appended = leastOf(s.overlap.appended, result.SeqID)
 	}
+	s.overlap.unanswered.Done()
 	if s.reaction && reactionRefused(err) {
 		summary.leaveOut(refusedReactions, 1)
 		return nil

@@ -245,6 +245,9 @@ func (m *membership) siftSettings(change *tidemark.ParticipantChange) {
 		switch {
 		case wanted == m.conversation:
 			s.Drop(change)
+		case m.foreign:
+			s.Drop(change)
+			m.leaveOut("settings of what may be another conversation")
 		case !m.ours && !m.overrule:
 			s.Drop(change)
 			m.leaveOut("settings of conversations, which the cluster has changed")

@@ -8,6 +8,7 @@ import (
 
 	"tidemark"
 	"tidemark/cmd/tidemark/internal/transfer"
+	"tidemark/internal/exchange"
 	"tidemark/internal/exchange/staging"
 	"tidemark/testbed/bare"
 )
@@ -243,4 +244,64 @@ func TestAContinuationAddsItsParticipants(t *testing.T) {
 		wantTexts(s.T, s.load(way, laterLine(3, "later")+bobJoins), "1 new")
 		s.wantParticipants("bob")
 	})
+}
+
+func TestAnEmptyConversationOfAnExportOpensNoLiveOne(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"history", "plain", "kept", "appended"} {
+		s := newSite(t)
+		s.say("secret")
+		file := strings.Replace(lineOf(1, "before", ""), "t/c", "t/a", 1) + bobJoins
+		wantTexts(t, s.load(way, file), "1 new", "another conversation")
+		s.wantParticipants("")
+	}
+}
+
+func TestEarlierMembersLetNoAppendOpenALiveConversation(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"plain", "appended"} {
+		s := newSite(t)
+		s.say("secret")
+		s.load(way, strings.Replace(bobJoins, "bob", "dee", 1))
+		file := `{"timeline":"t/c","conversation":{"readers_react":false}}` + "\n" + lineOf(1, "old", "") + bobJoins
+		wantTexts(t, s.load(way, file), "1 new", "another conversation")
+		s.wantParticipants("dee")
+	}
+}
+
+func TestTheFilesOfOneAppendCountTogether(t *testing.T) {
+	t.Parallel()
+	for live, want := range map[bool]string{false: "bob", true: ""} {
+		s := newSite(t)
+		if live {
+			s.say("secret")
+		}
+		for range 2 {
+			var run transfer.Import
+			for _, file := range []string{lineOf(1, "one", ""), lineOf(2, "two", ""), bobJoins} {
+				s.must(run.Run(s.Context(), s.c, exchange.NewReader(strings.NewReader(file))))
+			}
+			s.wantParticipants(want)
+		}
+	}
+}
+
+func TestAnAppendMayHaveTheFirstMessageAnywhere(t *testing.T) {
+	t.Parallel()
+	s, before := newSite(t), strings.Replace(lineOf(1, "before", ""), "t/c", "t/a", 1)
+	wantTexts(t, s.load("plain", lineOf(1, "one", "")), "1 new")
+	got := s.load("plain", before+lifetimeLine+laterLine(2, "two")+lineOf(1, "one", "")+bobJoins)
+	wantTexts(t, got, "2 new")
+	s.wantParticipants("bob")
+	s.hasLifetime(time.Hour)
+}
+
+// Without a client time, an imported message looks like a live one.
+func TestADatedContinuationKeepsItsMembers(t *testing.T) {
+	t.Parallel()
+	s, first := newSite(t), message(string(room), 1)
+	first.ClientTime = tidemark.NoTime
+	wantTexts(t, move(s.Context(), t, s.c, first, member(room, "dee")), "1 new")
+	wantTexts(t, move(s.Context(), t, s.c, message(string(room), 70), member(room, "bob")), "1 new")
+	s.wantParticipants("bob dee")
 }

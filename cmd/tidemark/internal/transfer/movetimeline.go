@@ -20,7 +20,7 @@ type movedTimeline struct {
 	id tidemark.TimelineID
 	// found is the timeline as it was before the import, and zero if it did not exist.
 	found client.Timeline
-	// live is what beganLive says of found.
+	// live says that the timeline began live, and that the stage is more than an explicit request to add members.
 	live bool
 	// was is zero without a survey. emptied says that this import has removed the history.
 	was     comparison
@@ -111,9 +111,6 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if t.past.of(t.id).deleted {
 		return errDeleted
 	}
-	if t.live, err = t.past.beganLive(ctx, &t.found); err != nil {
-		return err
-	}
 	t.repeats = repeats{past: t.past, id: t.id}
 	t.membership = membership{past: t.past, id: t.id}
 	t.spots = newLocator(t.past, t.id)
@@ -156,7 +153,7 @@ func (t *movedTimeline) importAll(ctx context.Context, batches <-chan []*staging
 	if err := t.noteMarks(ctx); err != nil {
 		return err
 	}
-	t.past.setForeign(t.id, t.staysForeign())
+	t.past.setForeign(t.id, t.staysForeign() || t.followsLive())
 	if (t.timer > 0 || t.lifetime > 0) && t.past.shields(t.id) {
 		return nil
 	}
@@ -247,7 +244,7 @@ func (t *movedTimeline) withoutExpired(ctx context.Context, batch []*staging.Ent
 
 // begin checks the source before the first batch after the settings. A timeline without messages gets its source
 // before any, so that an interrupted import leaves none without it.
-func (t *movedTimeline) begin(ctx context.Context, batch []*staging.Entry) error {
+func (t *movedTimeline) begin(ctx context.Context, batch []*staging.Entry) (err error) {
 	if t.checked {
 		return nil
 	}
@@ -256,6 +253,12 @@ func (t *movedTimeline) begin(ctx context.Context, batch []*staging.Entry) error
 		return err
 	}
 	t.membership.private = t.source.Private()
+	// checkSource has proven a personal chat.
+	if (t.stage.Messages > 0 || t.source != "") && !t.source.Private() {
+		if t.live, err = t.past.beganLive(ctx, &t.found); err != nil {
+			return err
+		}
+	}
 	if t.Anew && t.was.hasMessages {
 		if err := t.startAnew(ctx); err != nil {
 			return err
@@ -354,8 +357,8 @@ func (t *movedTimeline) addMembers(ctx context.Context, batch []*staging.Entry) 
 		t.fanOutGiven = true
 		t.remark("conversations with too many participants for fan-out", 1)
 	}
-	t.membership.doubtful = t.doubtful()
-	t.membership.foreign = t.staysForeign()
+	t.membership.doubtful = t.doubtful() || t.followsLive()
+	t.membership.foreign = t.staysForeign() || t.followsLive()
 	joined, err := t.membership.apply(ctx, change)
 	if err != nil {
 		return err

@@ -107,13 +107,18 @@ func (t *movedTimeline) seemsForeign() bool {
 func (t *movedTimeline) staysForeign() bool { return t.doubtful() && !t.Overrule }
 
 // doubtful reports that the timeline may be another conversation. That also holds if all messages of the stage are
-// older than a trimmed timeline which does not name its source: it may have got the id of a deleted one. And it
-// holds for a live timeline whose start the stage lacks, even if an earlier import has added the stage's messages to it.
-// checkSource has proven a personal chat, and members alone are the operator's own order.
+// older than a trimmed timeline which does not name its source: it may have got the id of a deleted one.
 func (t *movedTimeline) doubtful() bool {
 	unshared := t.hasMessages && t.ours == 0 && t.spots.least == 0
-	follows := t.live && (t.hasMessages || t.source != "") && !t.source.Private() && startsBefore(&t.found, t.spots.least)
-	return t.seemsForeign() || !t.emptied && (follows || unshared && wasTrimmed(&t.found) && sourceOf(&t.found) == "")
+	return t.seemsForeign() || unshared && !t.emptied && wasTrimmed(&t.found) && sourceOf(&t.found) == ""
+}
+
+// followsLive reports that the timeline began live with a message that the stage lacks, even if an earlier import has
+// added the stage's messages since. A message with a client time of its own looks live although it has kept its time,
+// so a dated table may continue a timeline to which an import has given members.
+func (t *movedTimeline) followsLive() bool {
+	continues := t.hasMessages && t.keepsTimes && t.source == "" && t.found.Attributes[versionAttribute] != ""
+	return t.live && !continues && !t.emptied && startsBefore(&t.found, t.spots.least)
 }
 
 // label gives the timeline its source and its labels. One that is missing beside a source was removed in the cluster.
@@ -139,7 +144,7 @@ func (t *movedTimeline) label(ctx context.Context) error {
 			attributes[key] = value
 		}
 	}
-	if t.labelled || t.doubtful() || len(attributes) == 0 {
+	if t.labelled || t.doubtful() || t.source != "" && t.followsLive() || len(attributes) == 0 {
 		return nil
 	}
 	t.labelled = true
