@@ -37,9 +37,6 @@ func (q *DialogQueue) Add(d *QueuedDialog) error {
 	return q.records.Add(binary.BigEndian.AppendUint64([]byte(d.Timeline+"\x00"), q.added), value)
 }
 
-// Empty reports that nothing was added.
-func (q *DialogQueue) Empty() bool { return q.added == 0 }
-
 // Each visits the dialogs by timeline, and within one in the order of Add.
 func (q *DialogQueue) Each(ctx context.Context, visit func(*QueuedDialog) error) error {
 	return q.records.Each(ctx, func(_, value []byte) error {

@@ -33,6 +33,11 @@ type History struct {
 	Imported func(int)
 	// Rejected, if not nil, is called for each line that is skipped.
 	Rejected func(*exchange.LineError)
+
+	// hasMessages says that a Run has met a message, and own has the timelines that have taken theirs. Both outlast
+	// a Run, because the participants may be in the next file.
+	hasMessages bool
+	own         map[tidemark.TimelineID]bool
 }
 
 // part is the content of one call: contiguous messages of one timeline.
@@ -120,6 +125,9 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 	past := newPast(c, h.Overrule, func() { h.report(0) })
 	r := historyRun{History: h, past: past, summary: &summary, inbox: inbox{History: h, c: c, summary: &summary}}
 	r.begun = time.Now()
+	if h.own == nil {
+		h.own = map[tidemark.TimelineID]bool{}
+	}
 	participants := roster{past: past}
 	var dialogs exchange.DialogQueue
 	defer dialogs.Close()
@@ -150,7 +158,7 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 		}
 		switch {
 		case errors.Is(err, io.EOF):
-			err = importDialogs(ctx, past, &dialogs, &summary)
+			err = importDialogs(ctx, past, &dialogs, &summary, nil)
 			return summary, err
 		case err != nil:
 		case record.Blocks == nil && (timeline == summary.failing || record.OfParticipants() && past.shields(timeline)):
@@ -166,7 +174,7 @@ func (h *History) Run(ctx context.Context, c *client.Client, lines *exchange.Rea
 			err = participants.add(ctx, &record, line)
 			h.report(0)
 		default:
-			r.current.hasMessages, r.hasMessages = true, true
+			r.current.hasMessages, h.hasMessages = true, true
 			err = r.add(ctx, &record, line)
 		}
 		if err != nil {
@@ -185,8 +193,6 @@ type historyRun struct {
 	current historyTimeline
 	// begun decides what has expired, alike for a message and its edits.
 	begun time.Time
-	// hasMessages says that the file has had some, of any timeline.
-	hasMessages bool
 }
 
 // historyTimeline is what the lines of a timeline have said so far.
@@ -198,19 +204,22 @@ type historyTimeline struct {
 }
 
 // judgeEmpty shields a live timeline for which the file has no message that the cluster could compare. A lifetime
-// precedes the messages. A file without any message is an explicit request.
+// precedes the messages. Files without any message are an explicit request.
 func (r *historyRun) judgeEmpty(ctx context.Context, record *exchange.Record) error {
-	if !r.hasMessages || r.current.hasMessages || r.current.judged || record.Lifetime() > 0 {
+	if !r.hasMessages || r.current.hasMessages || r.current.judged || r.own[r.current.id] || record.Lifetime() > 0 {
 		return nil
 	}
 	r.current.judged = true
-	return r.past.shieldLive(ctx, r.current.id, 0)
+	return r.past.shieldLive(ctx, r.current.id, false, 0)
 }
 
 // turnTo gives the timeline whose lines have ended its lifetime.
 func (r *historyRun) turnTo(ctx context.Context, id tidemark.TimelineID, participants *roster) error {
 	ended := r.current
 	r.current = historyTimeline{id: id}
+	if ended.hasMessages && ended.id != r.summary.failing && !r.past.foreign[ended.id] {
+		r.own[ended.id] = true
+	}
 	if ended.lifetime == 0 || r.past.shields(ended.id) {
 		return nil
 	}

@@ -169,14 +169,8 @@ func (i *Import) Run(ctx context.Context, c *client.Client, lines *exchange.Read
 			err = fmt.Errorf("%w; later lines were in flight, and %d of them are imported", err, later)
 		}
 	}
-	for id, o := range i.overlaps {
-		if err == nil && !f.dialogs.Empty() && past.of(id).last > 0 {
-			err = f.judge(ctx, id)
-		}
-		o.judged = false // The next file has another past.
-	}
 	if err == nil {
-		err = importDialogs(ctx, past, &f.dialogs, &summary)
+		err = importDialogs(ctx, past, &f.dialogs, &summary, f.judge)
 	}
 	summary.Add(f.summary)
 	f.participants.addTo(&summary)

@@ -15,8 +15,11 @@ import (
 const dialogsAttribute = "tidemark.import.dialogs"
 
 // importDialogs must be the last step of an import. A mute is a message in settings/USER, and would take the SeqID of
-// one that the files have there.
-func importDialogs(ctx context.Context, p *past, queue *exchange.DialogQueue, summary *Summary) error {
+// one that the files have there. judge is nil if p already knows the foreign timelines.
+func importDialogs(
+	ctx context.Context, p *past, queue *exchange.DialogQueue, summary *Summary,
+	judge func(context.Context, tidemark.TimelineID) error,
+) error {
 	var t *timelineDialogs
 	err := queue.Each(ctx, func(d *exchange.QueuedDialog) (err error) {
 		if d.Blocks != nil {
@@ -25,6 +28,11 @@ func importDialogs(ctx context.Context, p *past, queue *exchange.DialogQueue, su
 		if t == nil || t.id != d.Timeline {
 			if err := t.end(ctx); err != nil {
 				return err
+			}
+			if judge != nil {
+				if err := judge(ctx, d.Timeline); err != nil {
+					return err
+				}
 			}
 			if t, err = beginDialogs(ctx, p, d.Timeline, summary); err != nil {
 				return err

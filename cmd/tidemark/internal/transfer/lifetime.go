@@ -51,14 +51,14 @@ func (l *locator) leavesOutExpired(
 		return false, nil
 	}
 	l.leaveOut(expiredMessages)
-	if ofFiles == 0 || l.of(l.id).last == 0 {
+	if l.of(l.id).last == 0 {
 		return true, nil
 	}
 	return true, l.ownIfOldest(ctx, d)
 }
 
-// ownIfOldest recognizes a message that has expired since an interrupted import began the timeline with it.
-// setLifetime would otherwise take it for somebody else's.
+// ownIfOldest recognizes a message that has expired since an earlier import began the timeline with it. It would
+// otherwise be taken for somebody else's.
 func (l *locator) ownIfOldest(ctx context.Context, d *tidemark.Draft) (err error) {
 	if l.oldest == nil {
 		if l.oldest, err = readByID(ctx, l.c, l.id, client.Limit(1)); err != nil {
@@ -95,7 +95,7 @@ func (p *past) setLifetime(
 	case p.overrule:
 	case has != imported || err != nil && p.of(id).deleted:
 		why = "the cluster has changed or deleted it"
-	case imported == "" && startsBefore(&head, least):
+	case imported == "" && head.Last >= max(head.First, 1) && (least == 0 || least > head.First):
 		why = "that would remove messages which this import has not brought"
 	}
 	if why != "" {

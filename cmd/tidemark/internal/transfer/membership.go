@@ -227,7 +227,7 @@ func (m *membership) objection(ctx context.Context, user tidemark.Principal, oth
 	case !certain:
 		return "who may have left, which their trimmed or unreadable inboxes do not tell", err
 	case m.doubtful:
-		return "of what may be another conversation", err
+		return "of files that may be of another conversation", err
 	}
 	return "", err
 }
@@ -247,7 +247,7 @@ func (m *membership) siftSettings(change *tidemark.ParticipantChange) {
 			s.Drop(change)
 		case m.foreign:
 			s.Drop(change)
-			m.leaveOut("settings of what may be another conversation")
+			m.leaveOut("settings of files that may be of another conversation")
 		case !m.ours && !m.overrule:
 			s.Drop(change)
 			m.leaveOut("settings of conversations, which the cluster has changed")

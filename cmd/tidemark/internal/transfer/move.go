@@ -59,7 +59,7 @@ func (m *Move) Run(ctx context.Context, c *client.Client, stage *staging.Stage) 
 		err = run.timelines(ctx)
 	}
 	if err == nil {
-		err = importDialogs(ctx, run.past, &stage.Dialogs, &run.summary)
+		err = importDialogs(ctx, run.past, &stage.Dialogs, &run.summary, nil)
 	}
 	run.summary.Kept = run.past.kept
 	run.summary.Elapsed = time.Since(begin)

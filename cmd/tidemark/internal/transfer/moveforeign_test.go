@@ -305,3 +305,71 @@ func TestADatedContinuationKeepsItsMembers(t *testing.T) {
 	wantTexts(t, move(s.Context(), t, s.c, message(string(room), 70), member(room, "bob")), "1 new")
 	s.wantParticipants("bob dee")
 }
+
+func TestARepeatAddsMembersAfterItsFirstMessageIsLeftOut(t *testing.T) {
+	t.Parallel()
+	for name, remove := range map[string]func(*site){
+		"erased": func(s *site) { s.erase("cy") },
+		"outlived": func(s *site) {
+			s.must(s.c.UpdateTimeline(s.Context(), room, map[string]string{tidemark.LifetimeAttribute: "3600"}))
+		},
+	} {
+		for _, way := range []string{"plain", "appended"} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				s := newSite(t)
+				file := strings.Replace(lineOf(1, "one", ""), "ann", "cy", 1) + laterLine(2, "two")
+				wantTexts(t, s.load(way, file), "2 new")
+				remove(s)
+				wantTexts(t, s.load(way, file+bobJoins), "0 new")
+				s.wantParticipants("bob")
+			})
+		}
+	}
+}
+
+func TestAnImportedEmptyConversationGetsFurtherMembers(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"history", "plain", "kept", "appended"} {
+		s := newSite(t)
+		file := strings.Replace(lineOf(1, "before", ""), "t/c", "t/a", 1) + strings.Replace(bobJoins, "bob", "ann", 1)
+		wantTexts(t, s.load(way, file), "1 new")
+		s.say("live")
+		wantTexts(t, s.load(way, file+bobJoins), "0 new")
+		s.wantParticipants("ann bob")
+	}
+}
+
+func TestAnEmptyTimelineOfAnExportGivesALiveOneNoRecipient(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"history", "plain", "kept", "appended"} {
+		s := newSite(t)
+		s.say("secret")
+		file := strings.Replace(lineOf(1, "before", ""), "t/c", "t/a", 1) + `{"timeline":"t/c","recipients":["inbox/eve"]}`
+		wantTexts(t, s.load(way, file), "1 new", "another conversation")
+		s.lacksRecipient("inbox/eve")
+	}
+}
+
+func TestTheFilesOfOneHistoryCountTogether(t *testing.T) {
+	t.Parallel()
+	for live, want := range map[bool]string{false: "bob", true: ""} {
+		s := newSite(t)
+		if live {
+			s.say("secret")
+		}
+		var run transfer.History
+		for _, file := range []string{lineOf(1, "one", ""), strings.Replace(lineOf(1, "a", ""), "t/c", "t/a", 1), bobJoins} {
+			s.must(run.Run(s.Context(), s.c, exchange.NewReader(strings.NewReader(file))))
+		}
+		s.wantParticipants(want)
+	}
+}
+
+func TestAnotherConversationKeepsItsUnreadMessages(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.must(s.c.SetParticipants(s.Context(), room, bare.Change(tidemark.ParticipantChange{Add: []tidemark.Join{{User: "ann"}, {User: "dee"}}})))
+	s.say("unread")
+	wantTexts(t, s.load("kept", laterLine(1, "later")+bobJoins), "1 new", "another conversation")
+	wantUnread(s.Context(), t, s.c, "dee", "t/c:2")
+}

@@ -16,7 +16,8 @@ func (t *movedTimeline) marksRead() bool {
 // noteMarks notes that each participant has read the imported history. If the stage has members, so has each one who
 // joined after the last message: the history may have come with an earlier import.
 func (t *movedTimeline) noteMarks(ctx context.Context) error {
-	if !t.marksRead() || t.unchanged() || t.staysForeign() || t.members == 0 && t.found.Participants == 0 {
+	foreign := t.staysForeign() || t.members > 0 && t.followsLive()
+	if !t.marksRead() || t.unchanged() || foreign || t.members == 0 && t.found.Participants == 0 {
 		return nil
 	}
 	readers := map[tidemark.SeqID][]tidemark.Principal{}

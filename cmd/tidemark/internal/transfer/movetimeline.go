@@ -20,8 +20,8 @@ type movedTimeline struct {
 	id tidemark.TimelineID
 	// found is the timeline as it was before the import, and zero if it did not exist.
 	found client.Timeline
-	// live says that the timeline began live, and that the stage is more than an explicit request to add members.
-	live bool
+	// liveStart is that of found, or 0 if the stage is an explicit request to add members.
+	liveStart tidemark.SeqID
 	// was is zero without a survey. emptied says that this import has removed the history.
 	was     comparison
 	emptied bool
@@ -255,7 +255,7 @@ func (t *movedTimeline) begin(ctx context.Context, batch []*staging.Entry) (err 
 	t.membership.private = t.source.Private()
 	// checkSource has proven a personal chat.
 	if (t.stage.Messages > 0 || t.source != "") && !t.source.Private() {
-		if t.live, err = t.past.beganLive(ctx, &t.found); err != nil {
+		if t.liveStart, err = t.past.liveStart(ctx, &t.found); err != nil {
 			return err
 		}
 	}

@@ -117,8 +117,8 @@ func (t *movedTimeline) doubtful() bool {
 // added the stage's messages since. A message with a client time of its own looks live although it has kept its time,
 // so a dated table may continue a timeline to which an import has given members.
 func (t *movedTimeline) followsLive() bool {
-	continues := t.hasMessages && t.keepsTimes && t.source == "" && t.found.Attributes[versionAttribute] != ""
-	return t.live && !continues && !t.emptied && startsBefore(&t.found, t.spots.least)
+	continues := (t.keepsTimes || !t.hasMessages) && t.source == "" && gotMembers(&t.found)
+	return !continues && !t.emptied && lacks(t.liveStart, t.spots.least)
 }
 
 // label gives the timeline its source and its labels. One that is missing beside a source was removed in the cluster.

@@ -200,10 +200,9 @@ func importFile(
 			progress()
 		}
 		if f.history {
-			history := transfer.History{
-				SkipInvalid: f.run.SkipInvalid, Overrule: f.run.Overrule, Imported: imported, Rejected: rejected,
-			}
-			summary, err = history.Run(ctx, c, lines)
+			h := &f.historyRun
+			h.SkipInvalid, h.Overrule, h.Imported, h.Rejected = f.run.SkipInvalid, f.run.Overrule, imported, rejected
+			summary, err = h.Run(ctx, c, lines)
 			return err
 		}
 		f.run.Acknowledged = func(*client.AppendResult) error {

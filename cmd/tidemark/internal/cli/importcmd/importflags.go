@@ -22,6 +22,7 @@ import (
 // importFlags are those of tidemark import. check completes table and users.
 type importFlags struct {
 	run                        transfer.Import
+	historyRun                 transfer.History
 	history, keepTimes, dryRun bool
 	from, prefix               string
 	zone, order                string
