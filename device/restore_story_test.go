@@ -333,6 +333,8 @@ var recallStories = map[string]func(*world){
 		w.has(group, "[1-13]", "left")
 		w.storeLacks("text-m8")
 	},
+	"a-recall-of-a-stored-message-overtakes-its-preview": func(w *world) { w.recallBeforePreview(6) },
+	"a-recall-of-a-parked-message-overtakes-its-preview": func(w *world) { w.recallBeforePreview(7) },
 	"a-recall-after-a-removal-and-a-restore": func(w *world) {
 		w.left(func() { w.dismiss(group, tidemark.EventRemoved) })
 		w.restore(w.cluster)
@@ -358,4 +360,31 @@ var recallStories = map[string]func(*world){
 		w.told("revised inbox/alice 1 your code to")
 		w.storeLacks("code")
 	},
+}
+
+// recallBeforePreview recalls the last message while its preview is under way, and then removes the user. The entry 7
+// needs a pull, because its digest does not fit that of the inbox.
+func (w *world) recallBeforePreview(last uint64) {
+	deliverAll := func() {
+		for len(w.news) > 0 {
+			w.deliver(0)
+		}
+	}
+	w.left(func() {
+		w.write(group, "bob", int(last)-1)
+		w.join(group, "moderator", 1)
+		deliverAll()
+		w.until(func() bool {
+			return slices.ContainsFunc(w.answers, func(f *pb.GatewayFrame) bool { return f.GetListCursors() != nil })
+		})
+		w.revise(group, last, "")
+		deliverAll()
+		for len(w.answers) > 0 {
+			w.answer()
+		}
+		w.dismiss(group, tidemark.EventRemoved)
+		deliverAll()
+	})
+	newest := w.ledger.Timelines[group].Newest
+	w.require(newest.GetSeqId() == last && len(newest.GetPayload()) == 0, "the list shows %v", newest)
 }

@@ -148,6 +148,11 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 		t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
 	}
 	s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: record.WithoutGap(m.Message)})
+	s.RecallLate(t, m.Message)
+}
+
+// RecallLate applies a redaction that has overtaken its message.
+func (s *Stream) RecallLate(t *ledger.Timeline, m *pb.Message) {
 	if recall := s.holeOf(t).recalls[m.GetSeqId()]; recall != nil && !m.GetRevision().GetRedacted() {
 		s.revise(t, recall)
 	}

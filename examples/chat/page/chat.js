@@ -6,12 +6,12 @@ throw s}function Xi(s,e=xt){try{return s()}catch(t){return e(Y(t,"INVALID_ARGUME
 "";throw new M("UNSUPPORTED",`${i}There is no ${e} here: ${t}`)}function Za(s,e,t){if(s?.byteLength===e)return new Uint8Array(
 s);throw new M("INVALID_ARGUMENT",`${t} of setCryptography must return ${e} bytes`)}function Js(s){return Ks.randomBytes?
 Za(Ks.randomBytes(s),s,"randomBytes"):(pe(globalThis.crypto?.getRandomValues,"crypto.getRandomValues","pass randomBytes \
-to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function ni(){let s=Js(16);return s[6]=s[6]&15|64,s[8]=s[8]&
-63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function oi(s){
+to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function oi(){let s=Js(16);return s[6]=s[6]&15|64,s[8]=s[8]&
+63|128,Array.from(s,t=>t.toString(16).padStart(2,"0")).join("").replace(/(.{8})(.{4})(.{4})(.{4})/,"$1-$2-$3-$4-")}async function ai(s){
 if(Ks.sha256)return Za(await Ks.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=pe(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await t.digest("SHA-256",s))}async function ed(){for(let s of["TextEncoder","atob","btoa"])pe(
-globalThis[s],s,"add a polyfill");Js(1),await oi(new Uint8Array(1))}var vu,td,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function xe(s){let e="";
+globalThis[s],s,"add a polyfill");Js(1),await ai(new Uint8Array(1))}var vu,td,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function xe(s){let e="";
 for(let t of typeof s=="string"?te(s):s)e+=String.fromCharCode(t);return btoa(e)}function Zi(s=""){let e=atob(s),t=new Uint8Array(
 e.length);for(let i=0;i<t.length;i++)t[i]=e.charCodeAt(i);return t}function Bt(s){return s.length/4*3-(s.endsWith("==")?
 2:s.endsWith("=")?1:0)}var Qs=s=>Zi(s.payload),Tt=s=>(td??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
@@ -19,18 +19,18 @@ td.decode(Qs(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),C=(s="")=>s.split("#",1)[0
 exec(s)??[];return BigInt(Date.parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var D=s=>s?Date.parse(
 s):0;function W(s,e){for(let t=0,i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(
 t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,id=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>id(
-/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function ai(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=id(
+/^thread\/([1-9]\d*)$/.exec(s)?.[1]);function di(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=id(
 t);return r&&te(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Lo(s){if(s.length>es||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||te(e).length>
 128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Te(e))return"mus\
-t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!ai(e)||s.length>1))return"must have a reaction alone, with \
+t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!di(e)||s.length>1))return"must have a reaction alone, with \
 a SeqId and a key of 1 to 64 bytes"}return s.filter(Te).length>1?"must name at most one thread":void 0}function Io(s){let e=s?.[Ue];
 return e?e.split(`
-`):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Io(e?di(s.attributes,e):s.attributes);
-return t.length===0||Lo(t)?[]:t}function di(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
+`):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Io(e?li(s.attributes,e):s.attributes);
+return t.length===0||Lo(t)?[]:t}function li(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Ue]:i.join(`
-`)}}var L=s=>Te(ue(s).find(Te)),H=s=>ai(ue(s)[0]),dt=s=>H(s)?.target??L(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var li=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,sd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
-s)<=Ys?Number(s):0;function ge(s){return 1e3*sd(s.attributes?.[is])}var ci=s=>sd(s.attributes?.["tidemark.timer"]),j=s=>Math.
+`)}}var L=s=>Te(ue(s).find(Te)),H=s=>di(ue(s)[0]),dt=s=>H(s)?.target??L(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ci=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,sd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+s)<=Ys?Number(s):0;function ge(s){return 1e3*sd(s.attributes?.[is])}var ui=s=>sd(s.attributes?.["tidemark.timer"]),j=s=>Math.
 max(s.floor,(s.expired??0)+1),Xs=s=>!/^(inbox\/|settings\/|_)/.test(s),rd=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
 "lostAfterMillis","bytes","pruned","muted","mutedUntilMillis","pinned","markedUnread","dialogAttributes","dialog","unsen\
@@ -40,9 +40,9 @@ readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsen
 tReactions","reactionKeys","reactionsPerUser","quietRun","conversation","clearedIds","withdrawn"],he="tidemark.silent";function _e(s,e=0){
 return{id:s,priority:k.Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,
 counted:e,stale:!1,consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Me="OUTDATED",jo=s=>!!s.reason&&!s.adrift,
-Mt=s=>s.kind==="append"&&!(he in s.attributes),ss=s=>s.maybe||s.state==="sending"||s.state==="sent",ui=s=>s.kind==="edit"&&
+Mt=s=>s.kind==="append"&&!(he in s.attributes),ss=s=>s.maybe||s.state==="sending"||s.state==="sent",hi=s=>s.kind==="edit"&&
 !s.target&&!!s.targetId,Zs=(s,e)=>!e.reason&&!!s.clearedIds?.includes(e.id),Oe=s=>!s.reason&&(s.state==="queued"||s.state===
-"unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",hi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
+"unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",mi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),v(te(e).length<=t,s,`must have at most ${t} bytes`)}function rs(s,e,t){v(/^\P{Cc}+$/u.
 test(e),s,"must not be empty, or contain control characters"),Ne(s,e,t)}var Xe=s=>rs("timeline",s,320),nd=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&te(s).length<=320,Fo=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
@@ -54,7 +54,7 @@ Xe(i),rs("message_id",t,255),Ne("type",n??"",255),v(Bt(o??"")<=262144,"payload",
 entries(a??{}).flat();for(let F of[...c,c.join("")])Ne("attributes",F,4096);v(a?.[""]===void 0,"attributes","must not ha\
 ve an empty key"),Wt("tags",Io(a));let h=e==="append"&&a?.[he]!==void 0;v(h||!H(s),"tags","has a reaction, which must be\
  a silent append"),v(!d||Fo(d),"client_time","must be in RFC 3339"),X("target",r);let p=e==="edit"||e==="recall",y=p?r>0||
-ui(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave without a target, or edit or recall with on\
+hi(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave without a target, or edit or recall with on\
 e");let x=s.timerSeconds??0;v(x!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
 erSeconds",x),v(x<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
 replace||e==="edit"&&!s.merge,"replace","goes with an edit only, and not with merge"),l!==void 0&&(v(p,"expectedRevision",
@@ -125,7 +125,7 @@ v(typeof a=="string",n,`is no field of ${s}`),o!==null&&tr(`${s}.${n}`,a,o)}else
 e.split("|").includes(i));v(n&&typeof i!="bigint",s,"must be of the type "+e),typeof i=="string"&&Ne(s,i,Uo)}}function Bo(s){
 let e=No("request",s).filter(([,t])=>t!==null).map(([t])=>t);for(let t of e)v(!/^(hello|frames|report|history|after)$/.test(
 t),t,"is the device's to send");tr("request","DeviceFrame",s),v(e.filter(t=>!/^(id$|accept)/.test(t)).length===1,"reques\
-t","must have exactly one call"),v(te(JSON.stringify(s)).length<=Uo,"request","must have less than 512 KiB of JSON")}var mi={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Be="a",ir="b",sr=s=>"t"+s,Ze=(s,e)=>`m${s}${nr(e)}`,Ot=(s,e)=>`s${s}${nr(e)}`,rr=(s,e)=>`i${s}${nr(e)}`,as=s=>"p"+
+t","must have exactly one call"),v(te(JSON.stringify(s)).length<=Uo,"request","must have less than 512 KiB of JSON")}var fi={phase:"connecting",clusterAvailable:!1,clockOffset:0,clockError:0,listLoaded:!1,caughtUp:!1,suspended:!1,readOnly:!1};var Be="a",ir="b",sr=s=>"t"+s,Ze=(s,e)=>`m${s}${nr(e)}`,Ot=(s,e)=>`s${s}${nr(e)}`,rr=(s,e)=>`i${s}${nr(e)}`,as=s=>"p"+
 s,Wo=s=>"o"+nr(s),nr=s=>s.toString(16).padStart(16,"0");async function ne(s,e,t){return(await s.scan(e,t)).map(([i,r])=>{
 try{let n=JSON.parse(r);if(n?.constructor!==Object)throw new TypeError("no object");return n}catch(n){throw St(`the reco\
 rd ${JSON.stringify(i)} cannot be read`,n)}})}function St(s,e){return new M("CORRUPT","the local store is damaged: "+s,{
@@ -133,14 +133,14 @@ cause:e})}var or=()=>new M("NEWER","the local store was written by a newer versi
 s,Be,Be),n=r??{layout:t.length,reader:e,history:""},o=()=>({deletes:[],puts:new Map([[Be,JSON.stringify(n)]])});if(r||await s.
 commit(o()),i?C(n.reader)!==C(e):n.reader!==e)throw new M("OTHER_ACCOUNT","the local store belongs to another account: "+
 n.reader);if(!(n.layout>=0&&n.layout<=t.length))throw or();for(let a of t.slice(n.layout)){n.layout++;let d=o();await a(
-s,d),await s.commit(d)}return n}var fi=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),os=class{#e=new Map;#t=[];async scan(e,t){
+s,d),await s.commit(d)}return n}var pi=s=>s.commit({deletes:[["","\uFFFF"]],puts:new Map}),os=class{#e=new Map;#t=[];async scan(e,t){
 return this.#t.slice(this.#i(e),this.#i(t+"\0")).map(i=>[i,this.#e.get(i)])}async commit(e){for(let[t,i]of e.deletes){let r=this.#i(
 t);for(let n of this.#t.splice(r,this.#i(i+"\0")-r))this.#e.delete(n)}for(let[t,i]of e.puts)this.#e.has(t)||this.#t.splice(
 this.#i(t),0,t),this.#e.set(t,i)}#i(e){let t=0;for(let i=this.#t.length;t<i;){let r=t+i>>>1;this.#t[r]<e?t=r+1:i=r}return t}},
 ar=s=>`${s?.cluster_id??""}/${s?.epoch??0}`;function dr({history:s}){let[,e,t]=/^(.+)\/(\d+)$/s.exec(s)??[];return e?{cluster_id:e,
-epoch:Number(t)}:void 0}var pi=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
+epoch:Number(t)}:void 0}var gi=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
 i,r=k.Background]=t;r===k.Background?this.#t.delete(i):this.#t.set(i,r)}repeat(e){let t=[...this.#t].map(i=>e.run("follo\
-wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var xu=()=>new M("SUSPENDED","the device is suspended"),gi=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}#e=new Set;#t=new Map;#i=new pi;#s;#n=mi;#r=!1;#o;#a=!1;#d=!1;#l;get clockOffset(){
+wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var xu=()=>new M("SUSPENDED","the device is suspended"),bi=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}#e=new Set;#t=new Map;#i=new gi;#s;#n=fi;#r=!1;#o;#a=!1;#d=!1;#l;get clockOffset(){
 return(this.#s??this.#n).clockOffset}get#c(){return this.#n.suspended?xu():ke()}async run(e,...t){for(;this.#l;)await this.#l;
 if(e==="logout"){if(this.#a||!this.#s)return this.#g(()=>this.#f());this.#d=!0}if(this.#s){let i=await this.#s.run(e,...t);
 return this.#i.note(e,t),i}if(e!=="setOnline"||!this.#n.suspended)throw this.#c;this.#o=!!t[0]}observe(e,t,i){let r={query:e,
@@ -155,7 +155,7 @@ async i=>{throw await this.#u(!1),i});this.#s=t,e===t.offline&&t.run("setOnline"
 forEach((i,r)=>t.consume(r,i));for(let i of this.#e)this.#p(i,xt)})}async#h(e){let{phase:t,error:i}=this.#s?.status??this.#n;
 if(this.#d)throw ke();if(t==="failed")throw await this.#u(e),new M(i.reason,i.message)}async#u(e){e===this.#a&&(this.#a=
 !0,await(e?this.store?.reacquire?.():this.store?.release?.()),this.#a=!e)}async#f(){if(await this.#u(!0),this.#s)return this.#s.
-run("logout");await(this.store?fi(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#v({phase:"\
+run("logout");await(this.store?pi(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#v({phase:"\
 failed",error:ot(ke()),suspended:!1})}#v(e){this.#n={...this.#n,...e};for(let t of this.#e)this.#p(t)}#p(e,t){let i=this.#s,
 {query:r,refused:n=t}=e,o=d=>{this.#s===i&&this.#e.has(e)&&e.observer(d)},a=d=>{this.#s===i&&queueMicrotask(()=>this.#e.
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#c);r.of==="status"&&queueMicrotask(
@@ -166,9 +166,9 @@ get(e)?.keys()??[]].sort(W)}start(e,t){let i=this.#e.get(e)??new Map;i.has(t)||t
 set(t,setTimeout(()=>this.stop(e,t),md)),this.#e.set(e,i)}stop(e,t){let i=this.#e.get(e);i?.has(t)&&(clearTimeout(i.get(
 t)),i.delete(t),i.size===0&&this.#e.delete(e),this.changed(e))}clear(){for(let[e,t]of this.#e)for(let i of t.keys())this.
 stop(e,i)}},cr=class{#e=new Map;next(e,t){let i=Date.now();for(let[r,n]of this.#e)(i<n||i>=n+md)&&this.reset(r);if(!t)return this.#e.
-delete(e)?Go:void 0;if(!(i<(this.#e.get(e)??-1/0)+hd))return this.#e.set(e,i),Ho}reset(e){this.#e.delete(e)}};function fd({kind:s,attributes:e,silent:t,tags:i}){let r=[...new Set(i)];Wt("tags",r);let n={...e};return(t||ai(r[0]))&&
+delete(e)?Go:void 0;if(!(i<(this.#e.get(e)??-1/0)+hd))return this.#e.set(e,i),Ho}reset(e){this.#e.delete(e)}};function fd({kind:s,attributes:e,silent:t,tags:i}){let r=[...new Set(i)];Wt("tags",r);let n={...e};return(t||di(r[0]))&&
 (n[he]??=""),i&&(n[Ue]=r.join(`
-`)),i?.length===0&&s!=="edit"&&delete n[Ue],n}var $o=3e3,Tu=5e3,Vo=1e4,_u=3e4,Mu=4,Ou=8192,Su=32,Pu=4,Ru=6e4,bi=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
+`)),i?.length===0&&s!=="edit"&&delete n[Ue],n}var $o=3e3,Tu=5e3,Vo=1e4,_u=3e4,Mu=4,Ou=8192,Su=32,Pu=4,Ru=6e4,yi=class{constructor(){this.factor=1;this.#e=0}#e;allows(e,t=0){
 return this.factor*(e+(t>Ou?t/Mu:0))}ranOut(){this.factor=Math.min(2*this.factor,Su),this.#e=Date.now()}waited(e){let t=e<
 $o;t&&Math.abs(Date.now()-this.#e)<Ru||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},ur=class{constructor(e,t){
 this.patience=e;this.watched=t;this.#d()}#e=new Map;#t=0;#i=0;#s;#n=!1;#r="waiting";#o=Date.now();#a;sent(e){if(e.ping)return this.#c();
@@ -183,14 +183,14 @@ patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.s
 now()>r+1e3?this.#u(1e3,n):n())}#u(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var Pt="NOT_ATTEMPTED";function I(s){return!s||s.title===Pt?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
 401}var Ht=s=>!!s&&I(s)&&(s.retry_after_millis===void 0||s.title==="OUTCOME_UNKNOWN");function hr(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
-l)},closed:l=>o.closed(l)})}}var yi=new WeakMap,et=class extends M{constructor(){super("OFFLINE","the stream has to be o\
+l)},closed:l=>o.closed(l)})}}var vi=new WeakMap,et=class extends M{constructor(){super("OFFLINE","the stream has to be o\
 pened again")}};var Gt=class extends M{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}},Du=3e5,mr=8,Cu=8,pd=2**
 40,fr=class{constructor(e,t,i){this.options=e;this.owner=t;this.#e=new Set;this.#t=new Map;this.#i=[];this.#s=[];this.#r=
 !1;this.#o=pd;this.#d=[];this.#l=0;this.#c=0;this.#h=0;this.welcome={};this.welcomed=!1;this.upgraded=!1;this.#a=new ur(
 i,{probe:()=>this.probe(),pongTime:()=>this.#n?.pongTime,silent:()=>this.end(z("the gateway is silent"))}),this.#y().catch(
 r=>this.end(r))}#e;#t;#i;#s;#n;#r;#o;#a;#d;#l;#c;#h;#u;#f;async#y(){let{user:e,device:t,appVersion:i,dial:r}=this.options,
 n=await this.options.token?.();if(this.#r)return;this.#n=r({frame:a=>this.#m(a),closed:a=>this.end(a)});let o={user:e,device:t,
-token:n,app_version:i};yi.set(o,async()=>{this.upgraded=!0,this.#r||await this.owner.upgraded()}),this.#g({hello:o},a=>{
+token:n,app_version:i};vi.set(o,async()=>{this.upgraded=!0,this.#r||await this.owner.upgraded()}),this.#g({hello:o},a=>{
 if(!a.welcome)return this.end(z("the gateway has sent no welcome"));this.welcome=a.welcome,this.welcomed=!0,this.#s=[];for(let d=0;d<
 mr;d++)this.#v(d);this.owner.welcomed(),this.#x(Math.max(a.welcome.heartbeat_millis??0,100)),this.#k(a.welcome)})}get dialled(){
 return!!this.#n}get alive(){return!this.#r}end(e){if(!this.#r){this.#r=!0,this.#e.forEach(t=>clearTimeout(t)),this.#a.stop(),
@@ -213,7 +213,7 @@ let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#n.clockStep??1,
 o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;m(t.clock_millis)&&(!a||o<=a.clockError||d)&&
 (this.#u={clockOffset:n,clockError:o}),this.#h=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#k({
 expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;let i=m(e)/2,r=o=>this.#k(o?.welcome??{expires_in_millis:String(
-i)}),n=async()=>this.#g({renew:await t()},r);this.#w(Math.max(i,100),()=>n().catch(()=>r()))}};var Au=1e3,gd=3e4,pr=class{constructor(e,t){this.options=e;this.subscriber=t;this.status=mi;this.#i=0;this.#n=new bi;this.#o=
+i)}),n=async()=>this.#g({renew:await t()},r);this.#w(Math.max(i,100),()=>n().catch(()=>r()))}};var Au=1e3,gd=3e4,pr=class{constructor(e,t){this.options=e;this.subscriber=t;this.status=fi;this.#i=0;this.#n=new yi;this.#o=
 !1;this.#a=new AbortController;let{signal:i}=this.#a;globalThis.addEventListener?.("online",()=>this.#d(!0),{signal:i}),
 globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:i});let r=()=>document.hidden?t.suspending():this.#l();globalThis.
 document?.addEventListener("visibilitychange",r,{signal:i});let n={signal:i,capture:!0};globalThis.document?.addEventListener(
@@ -245,16 +245,16 @@ push(f(Math.max(i.first,e.last+1),i.last));return t}function gr(s,e){let t=[],i=
 e[i])&&o.first<=r.last&&(o.first>n&&t.push(f(n,o.first-1)),n=Math.max(n,o.last+1),!(n>r.last));i++);n<=r.last&&t.push(f(
 n,r.last))}return t}function Se(s,e){return s.map(t=>f(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
 t.last)}function bd(s,e,t){for(let i of[...Se(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
-i.first}return 1}var[vi,ds,ls]=[0,1,2];function Rt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?vi:e==="high"?ls:ds}var $t="tidemark.salt",Eu=/^[A-Za-z0-9_-]{22}$/;function J(s){if(!Eu.test(s.attributes?.[$t]??""))return s;let e={...s.attributes};
+i.first}return 1}var[wi,ds,ls]=[0,1,2];function Rt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?wi:e==="high"?ls:ds}var $t="tidemark.salt",Eu=/^[A-Za-z0-9_-]{22}$/;function J(s){if(!Eu.test(s.attributes?.[$t]??""))return s;let e={...s.attributes};
 return delete e[$t],{...s,attributes:e}}function yd(s){return s.kind==="arrived"?{...s,new:J(s.new)}:s.kind==="revised"?
 {...s,old:J(s.old),new:J(s.new)}:"operation"in s?{...s,operation:J(s.operation)}:s}var Lu=256,Iu=100,vd=s=>new Promise(e=>setTimeout(e,s)),br=class{constructor(e){this.access=e;this.handlers=new Map;this.#e=
-new Set;this.#t=[vi,ds,ls].map(()=>new Map)}#e;#t;wake(e,t){for(let i of this.#t)i.delete(e);for(let[i,r]of this.handlers)
+new Set;this.#t=[wi,ds,ls].map(()=>new Map)}#e;#t;wake(e,t){for(let i of this.#t)i.delete(e);for(let[i,r]of this.handlers)
 !t||!e.startsWith(i)||t.consumed>=t.complete||(this.#t[Rt(t)].set(e,t.priority),!this.#e.has(e)&&(this.#e.add(e),this.#s(
 e,r).catch(()=>this.#e.delete(e))))}#i(e){let t=this.#t.findIndex(i=>i.has(e)&&i.get(e)!==k.OnScreen);return t>=0&&!this.
 access.ended()&&this.#t.slice(t+1).some(i=>i.size>0)}async#s(e,t){let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(
 e)??_e(e),d=Math.min(Math.max(a.consumed,j(a)-1)+Lu,a.complete);return[a.consumed,d,await o.messages(e,f(a.consumed+1,d))]});
 for(let o of n)for(this.#i(e)&&await vd(Iu);!this.access.ended()&&!await qu(t,o);)await vd(1e3);await this.access.write(
-(o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function qu(s,e){try{return await s(J(e)),!0}catch{return!1}}var wi=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i;this.#e=new Map;this.#t=new Map;this.all=new Set}#e;#t;check(e,t){
+(o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function qu(s,e){try{return await s(J(e)),!0}catch{return!1}}var ki=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i;this.#e=new Map;this.#t=new Map;this.all=new Set}#e;#t;check(e,t){
 let i=new Set(this.of(e).filter(o=>this.#t.get(o)===1)),r=new Set(t.filter(o=>i.has(o)||!this.all.has(o))),n=this.all.size-
 i.size+r.size;v(n<=this.limit,this.field,`would have ${n} ${this.unit} on this device; limit is ${this.limit}`)}set(e,t){
 this.#i(e,-1),t.length>0?this.#e.set(e,[...new Set(t)]):this.#e.delete(e),this.#i(e,1)}#i(e,t){for(let i of this.of(e)){
@@ -295,8 +295,8 @@ let n=wd(r,Number(i[1]),e.sender),o=this.#e.get(n),a=t.subarray(i[0].length),d=N
 d>0)?o.text:new Uint8Array;if(d>c.length||l===0||l>Fu)return;let h={text:new Uint8Array(Math.max(l,c.length))};h.text.set(
 a,d),h.text.set(c),h.timer=setTimeout(()=>{h.timer=void 0,this.changed(r)},Uu),clearTimeout(o?.timer),this.#e.delete(n),
 this.#e.set(n,h),this.changed(r),this.#e.size>ju&&this.#t(this.#e.keys().next().value)}};var Nu=1024,kd=32,xd=s=>/^(presence|typing|receipts|shown)$/.test(s.of),Bu=JSON.stringify({presence:[],receipts:[]}),kr=class{constructor(e,t){
-this.user=e;this.source=t;this.shown=new wi("the screen",kd,"conversations");this.#e=new wi("presence",Nu,"users");this.#t=
-new wi("receipts",kd,"timelines");this.#i=new Set;this.#s=new Set;this.#n=new Map;this.#r=new lr(e=>this.#p(t=>t.of==="t\
+this.user=e;this.source=t;this.shown=new ki("the screen",kd,"conversations");this.#e=new ki("presence",Nu,"users");this.#t=
+new ki("receipts",kd,"timelines");this.#i=new Set;this.#s=new Set;this.#n=new Map;this.#r=new lr(e=>this.#p(t=>t.of==="t\
 yping"&&t.timeline===e));this.#o=new vr(e=>this.#p(t=>t.of==="receipts"&&t.timeline===e));this.#a=new wr(e=>this.source.
 overlayChanged?.(e));this.#l=!1}#e;#t;#i;#s;#n;#r;#o;#a;#d;#l;observe(e,t){let i={query:e,observer:t},r=e.of==="presence"?
 []:[e.timeline];return this.#u(i,e.of==="presence"?e.users:[],e.of==="receipts"?r:[],r),this.#s.add(i),this.#m(i),()=>{this.#s.
@@ -335,8 +335,8 @@ set(r,n??k.Background),yield[r,k.OnScreen])}}};var Ko="v",Tr=class{constructor(e
 this.disk,Ko,Ko);this.#e=JSON.stringify(e),this.priorities.beneath=new Map(Object.entries(e))}async apply(e){for(let t of e)
 this.#t(),await this.follow(...t);this.#t(),this.disk.riders.size>0&&await this.disk.commit({deletes:[],puts:new Map})}#t(){
 let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(Ko,e),this.#e=e}};function Z(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
-r}function ki(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var xi=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
-!s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,Vt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
+r}function Vt(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var xi=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
+!s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,zt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
 e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),Td=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
 t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="recall",a={revision:String(m(s.revision?.revision)+
 1),redacted:o};s={...Z(s,o?{}:i),revision:a}}return s}function _d(s,e,t){let i=s.newest&&us(s.newest,e);for(let r of e){
@@ -409,45 +409,45 @@ values())this.ledger.isSynced(p)||(p.unreadMentions||h&&p.unread>0)&&(this.ledge
 h.blocked)),this.#t&&=c.unsent.length>0,this.#r()})}};function B(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
 t):void 0}var fs={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},Ti={muted:void 0,
 mutedUntilMillis:void 0,notificationLevel:void 0},Qo=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
-s.notificationLevel===e.notificationLevel;function zt(s,e){let t=typeof e.muted=="boolean"?e:s;return B({...s,muted:t?.muted,
+s.notificationLevel===e.notificationLevel;function Kt(s,e){let t=typeof e.muted=="boolean"?e:s;return B({...s,muted:t?.muted,
 mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&fs[t.notificationLevel]&&t.notificationLevel,
 pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:B({...s?.attributes,...e.attributes})})}
 function _i(s,e){let t={...s,attributes:B(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Qo(t,e)&&Object.assign(t,Ti),
 t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),B(t)}function Pe(s={},e){
-if(!e)return s;let t=zt(s,e),i=e.muted===void 0?s.timed:void 0;return B({...t,timed:i,attributes:B(t?.attributes,r=>e.attributes?.[r]===
+if(!e)return s;let t=Kt(s,e),i=e.muted===void 0?s.timed:void 0;return B({...t,timed:i,attributes:B(t?.attributes,r=>e.attributes?.[r]===
 "")})??{}}function Rr(s={},e){let t=Pe(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
 some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var Yo=({payload:s})=>({
 muted:s===xe("true")});var ps=s=>s.forward?s.first:s.last,ye=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),Mi=s=>s.summaries.length+s.tags.
 size>0,gs=()=>({pages:[],unrevised:[],fresh:ye(),asking:ye(),wished:ye(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
 void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function bs(s,e=0){let t=ie(s,{}),i=_(t.gaps,f(e+1));s.selections=s.quietReactions&&
-!ci(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=gs()}function ut({views:s},e=f(1)){for(let t of[s.fresh,s.asking])t.summaries=
-_(t.summaries,e)}function ie(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>Vt(r,e))??{tag:t,withoutReplies:i,
+!ui(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=gs()}function ut({views:s},e=f(1)){for(let t of[s.fresh,s.asking])t.summaries=
+_(t.summaries,e)}function ie(s,e){let{tag:t="",withoutReplies:i=!1}=e;return s.selections?.find(r=>zt(r,e))??{tag:t,withoutReplies:i,
 gaps:[],fetchedMillis:0}}var Dr=(s,e)=>w(ie(s,{}).gaps,e)??(s.threads&&w(ie(s,{withoutReplies:!0}).gaps,e));function He(s,e){
 s.selections&&=s.selections.map(t=>({...t,gaps:e(t)}))}function Cr({views:s},e){for(let t of ue(e))for(let i of[s.fresh,
 s.asking])i.summaries=_(i.summaries,R(dt(e))),i.tags.delete(t)}function Dt({views:s}){for(let e of[s.fresh,s.asking])e.replies=
 [],e.tags.clear()}function Oi({views:s}){s.fresh=ye(),s.asking=ye()}var Si=(s,e)=>s.unsentTags?.find(t=>t.tag===e)?.read??
 0;function ys(s,e){s.unsentTags=s.unsentTags?.some(e)?s.unsentTags.filter(e):void 0}var Pi=s=>s.threads?Math.max(s.threads.
-read,s.unsentRead??0):0,Kt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Jt(s,e){s.unsentFollows=s.unsentFollows?.
+read,s.unsentRead??0):0,Jt=(s,e)=>s.unsentFollows?.find(t=>t.root===e)?.following;function Qt(s,e){s.unsentFollows=s.unsentFollows?.
 some(e)?s.unsentFollows.filter(e):void 0}var Cd=({follows:s})=>e=>!s?.some(({root:t,following:i})=>t===e.root&&i===e.following),Ar=s=>B({settings:s.unsent,follows:s.
 unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function Ri(s,e){for(let t of["attempted","found"]){let{settings:i,
 follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Cd(e));s[t]=B({settings:_i(i,e.settings??{}),follows:o.length>0?o:void 0,
 unreadFrom:e.unreadFrom?void 0:n})}}function Er(s,e,t){let{unsent:i={},unsentFollows:r}=s;return s.unsent=_i(i,e.settings??
-{}),Jt(s,Cd(e)),!e.unreadFrom||!s.rewound?Rr(Pe(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
+{}),Qt(s,Cd(e)),!e.unreadFrom||!s.rewound?Rr(Pe(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
 stale=!0,!0)}function Lr(s,e,t,i){let r=!e.dialog?.exists&&!!_i(t.settings,{markedUnread:!1});(Er(s.change(e.id),t,e.dialog)||
 r)&&Di(s,e.id,i)}function Di(s,e,t){s.emit({kind:"refused",timeline:e,reason:t})}var Ci=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
-32,t)))}text(e=""){let t=te(e);return this.u32(t.length).raw(t)}async hash(e){return xe((await oi(new Uint8Array(this.#e))).
+32,t)))}text(e=""){let t=te(e);return this.u32(t.length).raw(t)}async hash(e){return xe((await ai(new Uint8Array(this.#e))).
 subarray(0,e))}},Ai=s=>new Ci(`tidemark timeline 1
 `).raw(te(s)).hash(16),Ei=s=>new Ci("").raw(te(s)).hash(18);async function ht(s){if(s.revision)return s.revision.original_content_hash??
 "";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>W(i,r)),t=new Ci(
 `tidemark content 1
 `).text(s.sender).text(s.type).u32(e.length);for(let[i,r]of e)t.text(i).text(r);return s.client_time?t.raw([1]).u64(at(s.
-client_time)):t.raw([0]),t.raw(await oi(Zi(s.payload))).hash(32)}async function Vu(s,e){let{source:t,revises:i}=e;if(!t&&
+client_time)):t.raw([0]),t.raw(await ai(Zi(s.payload))).hash(32)}async function Vu(s,e){let{source:t,revises:i}=e;if(!t&&
 i?.compacted)return e.digest??"";let r=new Ci(`tidemark ${t?"reference":i?"revision":"message"} 1
 `);return r.fixed(s,16).u64(e.seq_id).u64(e.server_time?at(e.server_time):1n<<63n).text(e.message_id),t?r.text(t.timeline).
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await ht(
-e),32).raw([0]),r.hash(16)}async function Qt(s,e){let t=await Vu(s,e).catch(()=>"");return!!t&&t===e.digest}var Ct=s=>D(s.expires_at),Li=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ve=s=>!!s?.revision?.expired;async function Ir(s){let{
+e),32).raw([0]),r.hash(16)}async function Yt(s,e){let t=await Vu(s,e).catch(()=>"");return!!t&&t===e.digest}var Ct=s=>D(s.expires_at),Li=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ve=s=>!!s?.revision?.expired;async function Ir(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Z(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await ht(
 s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Zo=(s,e)=>Math.floor(s[e].first/Ku),Ad=(s,e)=>rr(s,Zo(e.intervals,0))+e.list,Xo=s=>[rr(s,0),rr(s,Number.
 MAX_SAFE_INTEGER)],Ju=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Ed(s,e){
@@ -466,12 +466,12 @@ expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:gs(),brought:0,untold:
 !!s.joinedMillis;function se(s){s.doubt||=T.Suspected}function tt(s,{first:e,last:t}){s.wanted=O(s.wanted,f(Math.max(e,j(
 s)),Math.min(t,s.complete)))}function Et(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(_,s.wanted)),s.wanted}
 var Ui=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Lt(s){
-s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function jr(s){s.markedUnread&&(s.unsent=zt(
+s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function jr(s){s.markedUnread&&(s.unsent=Kt(
 s.unsent,{markedUnread:!1}))}var $e=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function Fr(s){
 !s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Ur(s,e,t){s.threads&&={...s.threads,latest:s.
-threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Yt=s=>s.intervals.at(-1)?.last??0,Re=s=>Math.max(s.
-complete,Yt(s));function ea(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?f(s.quietRun.first,e.last):e)}
-var ta=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var Id=_e(""),qd=Object.keys(Id),Ld=[...qd,...rd],ia=256,Xt=(s=[],e)=>s.filter(t=>t!==e),Zt=(s,e)=>[...Xt(s,e),e].slice(
+threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Xt=s=>s.intervals.at(-1)?.last??0,Re=s=>Math.max(s.
+complete,Xt(s));function ea(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?f(s.quietRun.first,e.last):e)}
+var ta=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var Id=_e(""),qd=Object.keys(Id),Ld=[...qd,...rd],ia=256,Zt=(s=[],e)=>s.filter(t=>t!==e),ei=(s,e)=>[...Zt(s,e),e].slice(
 -ia),Br=256,sa=128,Qu=1e4,Nr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
 strangers:0};this.timelines=new Map;this.pending=new Set;this.changedSinceList=new Set;this.blocked=new Set;this.hasDialog=
 new Map;this.unknownSources=new Set;this.unreviewed=[];this.shelves=new qr;this.setBack=0;this.now=0;this.touched=new Set;
@@ -499,7 +499,7 @@ out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e
 e.intervals,t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#i(e.id,a,t.last)).get(a);if(!d)throw St(
 `message ${a} of ${e.id} is missing`);r.push(d)}return r}async#i(e,t,i){let r=await ne(this.store,Ze(e,t),Ze(e,i));return new Map(
 r.map(n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,f(t,t)))[0]}async shown(e,t){return await this.
-get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#o(e,t))return;t=await this.lapsed(ki(t)),this.noteTimer(
+get(e,t)??(u(e.newest)===t?e.newest:void 0)}async put(e,t){if(this.#o(e,t))return;t=await this.lapsed(Vt(t)),this.noteTimer(
 e,t);let i=u(t);this.#e.has(e.id)||this.#e.set(e.id,new Map);let r=this.#s(t)?Z(t,{}):t;this.#e.get(e.id).set(i,r),this.#r(
 e,r),r===t&&this.#n(t),w(e.views.void,i)&&(e.views.void=_(e.views.void,R(i))),e.intervals=O(e.intervals,f(i,i))}#s(e){return xi(
 e)||this.refersToConversation(e)}isTimed(e){return!!e?.expires_at&&!ve(e)&&!this.#s(e)}hasRunOut(e){return this.isTimed(
@@ -523,19 +523,19 @@ Qu,!this.isWithheld(t))return!1;if(t.source)return!0;let r=u(t.revises??t);retur
 t.server_time)}),!t.revises}async*walk(e,t){let i=1;for(let r of e.intervals)for(let n=Math.max(t,r.first);n<=r.last;n+=
 i,i=Math.min(2*i,Br))yield*await this.read(e,f(n,Math.min(r.last,n+i-1)))}storePreview(e){u(e.newest)<e.floor&&(e.newest=
 void 0),e.newest!==e.saved?.newest&&(e.newest?this.batch.puts.set(as(e.id),JSON.stringify(e.newest)):this.deleteKey(as(e.
-id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=r.digest),(!i||await Qt(
-i,t))&&(!n||Qt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",timeline:e.id,to:t}),se(
+id)))}async fitsBetween(e,t,i){let r=await this.get(e,u(t)-1),n=await this.get(e,u(t)+1);return r&&(i=r.digest),(!i||await Yt(
+i,t))&&(!n||Yt(t.digest??"",n))}damaged(e,t){this.stats.differences++,this.emit({kind:"damaged",timeline:e.id,to:t}),se(
 e)}known(e){let t=this.change(e);return!t&&e!==ji&&this.stats.strangers++,t}isParticipation(e){return e.type==="tidemark\
 .participation"&&e.timeline===this.inbox&&!e.source&&!e.sender}isMessage(e){return!e.revises&&!this.isParticipation(e)}hasPassed(e=1/0){
 return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!(e!=="append"||t!==this.settings||!i?.startsWith(
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
 this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
-Zt:Xt)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(At);for(let t of this.timelines.values())
+ei:Zt)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(At);for(let t of this.timelines.values())
 e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var jd=s=>Oe(s)||!!s.adrift&&s.reason===V,Wr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.unsure=!1;this.#e=0;this.#t=""}#e;#t;load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||this.
 outbox.operations.some(jd);for(let n of t.values())n.found=Ar(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
 r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
-config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=r,e.former=Zt(
+config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=r,e.former=ei(
 e.former,i),this.ledger.storeAccount(),this.ledger.change("inbox/"+i.replace("#","/"))}ask(){if(!this.unsure||this.link.
 busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.ledger.inbox]};this.link.ask("identify",{list_cursors:e},
 ({list_cursors:t,problem:i})=>{if(!t&&I(i))return this.link.pause(i);this.unsure=!1;let r=m(t?.cursors?.[0]?.delivered_seq_id);
@@ -604,12 +604,12 @@ Jr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function na(s,e){if(!e){s.threads=s.mainLine
 i=m(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>m(e.read_seq_id)&&
 t.length<zd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:m(
 e.read_seq_id),unread:m(e.unread),unreadMentions:m(e.unread_mentions),nextMention:0,latest:t,partial:i}}function oa(s,e,t){
-Jt(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Ri(s,{follows:[{root:e,following:t}]})}
+Qt(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Ri(s,{follows:[{root:e,following:t}]})}
 var Qr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}async settleThreads(e){let{threads:t}=e,
 {mainLine:i}=e;if(e.collapsedThreads=!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;return}let r=Math.
 max(Pi(e),j(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){let[p]=await ks(
 this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:p?.nextMention||c.nextMention}}let h=await this.#e(e,c,Math.max(
-r,l,Si(e,ce(c.root))));h?.unread&&Kt(e,c.root)!==!1&&n.push(h)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Jr(t.latest,
+r,l,Si(e,ce(c.root))));h?.unread&&Jt(e,c.root)!==!1&&n.push(h)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Jr(t.latest,
 l):0;return Math.max(0,Jr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,e.unread=i.unread+
 a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(h=>h.unreadMentions).
 map(h=>h.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
@@ -622,10 +622,10 @@ problem:n})=>{if(!r&&I(n))return this.link.pause(n);if(e.turn!==t||!e.threads)re
 (o.latest=Kd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Jr(o.latest,"unread"),o.unreadMentions=Jr(o.latest,"unrea\
 dMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.unreadMentions),this.ledger.change(e.id).
 threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.outbox.operations.some(t=>t.timeline===
-e.id&&(Oe(t)||t.state==="sending")&&Kt(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,es),i=r=>t.filter(n=>n.
+e.id&&(Oe(t)||t.state==="sending")&&Jt(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,es),i=r=>t.filter(n=>n.
 following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(e,{follow_threads:i(!0),leave_threads:i(
 !1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||Ur(e,n,e.announced),
-await this.index.changeSummary(e,n,a=>a.following=o);Jt(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),
+await this.index.changeSummary(e,n,a=>a.following=o);Qt(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),
 Dt(e)})}};var _s=class{constructor(){this.#e=new Map;this.shown=new Set;this.#t=new Set}#e;#t;begin({timelines:e,changedSinceList:t}){
 for(let i of this.#e.size>0?t:e.keys()){let r=e.get(i);this.#e.delete(i),r&&(this.#e.set(i,r.announced),this.#t.add(i),r.
 overtaken=!1)}this.shown.clear(),t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){
@@ -662,11 +662,13 @@ t),o=qi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Xr};t
 list_cursors:d,problem:l})=>{if(!d)return this.#s(a,l);this.resets.takeHistory(d.history),this.link.greeted=!0;for(let c of d.
 cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
 [])o(c)&&await this.#n(this.ledger.change(c),n.get(c))})}async#n(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
-e.unaccounted?se(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.preview.newest?ki(t.preview.newest):void 0,r=Object.
-keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;Qd(e.attributes,r)||(e.attributes=r),e.timerSeconds=
-ci(e),e.unseen=e.overtaken||m(t.last_seq_id)<e.complete,!e.unseen&&(e.previewed=m(t.last_seq_id),e.activityMillis=Math.max(
-e.activityMillis,D(i?.server_time)),Qd(e.newest,i)||(e.newest=i),this.link.hasState&&await this.stream.takeRole(e,t))}};
-function th(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}function Yd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
+e.unaccounted?se(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.preview.newest?Vt(t.preview.newest):void 0,r=Object.
+keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;if(Qd(e.attributes,r)||(e.attributes=r),e.timerSeconds=
+ui(e),e.unseen=e.overtaken||m(t.last_seq_id)<e.complete,e.unseen)return;e.previewed=m(t.last_seq_id),e.activityMillis=Math.
+max(e.activityMillis,D(i?.server_time));let n=i&&e.announced>e.previewed?await this.ledger.shown(e,m(i.seq_id)):void 0,o=n?.
+revision?.redacted&&m(n.revision.seq_id)>e.previewed?Vt(n):i;Qd(e.newest,o)||(e.newest=o),o&&await this.stream.recallLate(
+e,o),this.link.hasState&&await this.stream.takeRole(e,t)}};function th(s){for(let e of s)e.overtaken=!1;return new Map(s.
+map(e=>[e.id,e.announced]))}function Yd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
 0)){let{unreadFrom:o,...a}=s.attempted??{};n=Er(s,ih(s.dialog,e,a),e),s.attempted=B({unreadFrom:o}),s.read>s.readAcked&&
 !s.freshRead&&Er(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.rewinds??0)&&sh(s,t),n||!!i&&s.read>r}function ih(s,e,t){
 let{settings:i={}}=t,r=c=>(s[c]||0)!==(e[c]||0),n=c=>s.attributes?.[c]===e.attributes?.[c],o=Object.keys({...s.attributes,
@@ -729,7 +731,7 @@ compared=!0,await this.cursors.endList(),this.ledger.setToken(e)}takeDialogsChan
 link.grants++,this.ledger.endRefusals())}mayList(){return this.ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.
 doubt===T.NoDoubt||this.#t.refused):!0}};function ah(s){return B({exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),
 pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:m(s.hidden_before_seq_id),timed:!!s.muted_until||
-void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&li.find(e=>fs[e]===s.notification_level),joinedMillis:D(
+void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&ci.find(e=>fs[e]===s.notification_level),joinedMillis:D(
 s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}function dh({digest:s,preview:e,last_seq_id:t}){
 return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,en=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
 clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=lh)){this.ledger.account.
@@ -767,26 +769,26 @@ hh&&t>=j(e);i++){let r=Dr(e,t);if(r){t=r.first-1;continue}let n=await this.ledge
 e,n))return e.newest=n,!!n}return t<j(e)}async#i(e){e.blankMillis=void 0;for(let t of e.blanks??[])for(let i of await this.
 ledger.read(e,t))this.ledger.hasPassed(Ct(i))?e.blankMillis=Math.max(e.blankMillis??0,Ct(i)):(this.ledger.drop(e,R(u(i))),
 tt(e,R(u(i))));e.stale=e.unseen=!0,e.threads&&={...e.threads,partial:!0},Oi(e),e.views.void=[],He(e,()=>[]),e.unsummed=e.
-intervals}};var Hi=s=>Rt(s)===vi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),sn=s=>[ls,
-ds,vi].map(e=>s.filter(t=>Rt(t)===e)).filter(e=>e.length>0);var ei=s=>s.announced-s.complete,rn=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
+intervals}};var Hi=s=>Rt(s)===wi&&s.priority!==k.OnScreen&&(!!s.channel&&s.listed||!s.subscribed&&s.announced>s.complete),sn=s=>[ls,
+ds,wi].map(e=>s.filter(t=>Rt(t)===e)).filter(e=>e.length>0);var ti=s=>s.announced-s.complete,rn=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
 Ce(this.ledger,e)&&this.link.awaitsSync(),i=e.channel&&!Ce(this.ledger,e);return e.priority===k.Background&&(t||!i&&!this.
 link.hasWholeInbox())&&Et(e).length===0}allot(e){let{maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.
-catchesUp()&&Ce(this.ledger,n)&&!q(n)&&!n.refused&&ei(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
-void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.priority===k.Background?i.push(n):ei(n)>t&&this.#e(n,t))}if(i.reduce(
-(n,o)=>n+ei(o),0)<=t)return;let r=t;for(let n of sn(i.sort((o,a)=>ei(o)-ei(a))))for(let[o,a]of n.entries()){let d=Math.min(
-ei(a),Math.floor(r/(n.length-o)));r-=d,this.#e(a,Math.min(Math.max(1,d+a.brought),t))}}#e(e,t){e.allowance={last:e.announced,
-messages:t,streamed:e.subscribed||this.link.live,newestMillis:0},!e.withoutReactions&&ei(e)>t&&this.link.unfollow(e)}async catchUpOf(e){
+catchesUp()&&Ce(this.ledger,n)&&!q(n)&&!n.refused&&ti(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
+void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.priority===k.Background?i.push(n):ti(n)>t&&this.#e(n,t))}if(i.reduce(
+(n,o)=>n+ti(o),0)<=t)return;let r=t;for(let n of sn(i.sort((o,a)=>ti(o)-ti(a))))for(let[o,a]of n.entries()){let d=Math.min(
+ti(a),Math.floor(r/(n.length-o)));r-=d,this.#e(a,Math.min(Math.max(1,d+a.brought),t))}}#e(e,t){e.allowance={last:e.announced,
+messages:t,streamed:e.subscribed||this.link.live,newestMillis:0},!e.withoutReactions&&ti(e)>t&&this.link.unfollow(e)}async catchUpOf(e){
 let t=e.allowance;if(!t)return{last_seq_id:String(e.announced)};let i={last_seq_id:String(t.last),skip_above:String(t.messages)};
 if(e.id!==this.ledger.inbox)t.newestMillis=await this.#t(e);else{if(t.streamed)return i;if(t.newestMillis===0)for(let r of this.
 ledger.timelines.values())t.newestMillis=Math.max(t.newestMillis,await this.#t(r),D(r.newest?.server_time))}return{...i,
-newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return D((await this.ledger.get(e,Yt(e)))?.server_time)}};var mh=16,fh=6e5,el=s=>s.activityMillis+(s.subscribed?fh:0),nn=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
+newest_stored:new Date(t.newestMillis+1).toISOString()}}async#t(e){return D((await this.ledger.get(e,Xt(e)))?.server_time)}};var mh=16,fh=6e5,el=s=>s.activityMillis+(s.subscribed?fh:0),nn=class{constructor(e,t){this.ledger=e;this.link=t}#e=[];reset(){
 this.#e=[]}has(e){return this.#e.includes(e)}choose(e){this.#e=this.#e.filter(t=>this.#t(t));for(let t of e){if(!this.#t(
 t)||this.has(t)||(this.#e.push(t),this.#e.length<=mh))continue;let i=this.#e.sort((r,n)=>el(n)-el(r)).pop();i.unwatched&&
 this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Background&&!e.refused&&!e.unfollowable&&!Hi(e)&&
 this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var ph=256,aa=1e3,tl=8,gh=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],on=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}#e=0;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=this.#t(
-e).slice(0,ph),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:m(r[l].after_seq_id),stored:Yt(
+e).slice(0,ph),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:m(r[l].after_seq_id),stored:Xt(
 d)}));this.ledger.stats.pulls++;let o=qi(i),a={reader:this.ledger.config.user,limit:aa,have:r};this.link.ask("pull",{sync:a},
 async({sync:d,problem:l})=>{if(d)return this.#n(n,o,d);let c=i.find(({id:h})=>h===l?.metadata?.timeline);if(!c)return this.
 link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.
@@ -827,7 +829,7 @@ this.ledger.inbox}}#a(){this.link.unfollowed=this.link.unfollowed.filter(e=>!thi
 this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var vh=16,wh=6e4,Ms=s=>({count:m(s?.count),last:m(s?.last_seq_id),read:m(s?.read_seq_id),unread:m(s?.unread),firstUnread:m(
 s?.first_unread_seq_id)}),ln=s=>({seq:s,at:0,reactions:[],replies:Ms()}),dn=class{constructor(e){this.ledger=e}storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>wh,n=i.slice(0,-vh).filter(r);for(let{tag:a}of n)a!==
-t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!Vt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
+t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!zt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=R(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
 O(e.views.fresh.summaries,i)),e.untold=_(e.untold,f(1,i.last)),e.threads&&!Bi(this.ledger,t)&&(e.views.fresh.replies=O(e.
 views.fresh.replies,i)),Cr(e,t),He(e,n=>!n.tag||cs(n,t)?n.gaps:O(n.gaps,i)),L(t)&&!t.revision?.redacted&&await this.#e(e,
@@ -840,7 +842,7 @@ e,{})),He(e,r=>r.withoutReplies?r.gaps:O(r.gaps,t))}takeReactions(e,t,i){return 
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:m(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,L(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
 (i.count--,i.unread>0&&u(t)>=i.firstUnread&&C(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
-let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>Vt(a,{})||!cs(a,i)||t.expired;He(e,a=>n(a)?a.gaps:_(a.gaps,
+let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>zt(a,{})||!cs(a,i)||t.expired;He(e,a=>n(a)?a.gaps:_(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||Ii(o)||m(o.revision?.revision)+1!==m(t.revision))&&Oi(e),Cr(e,o),Cr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,Ot(e.id,t),Ot(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
 let r=Ot(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=ln(t);n?a=JSON.
@@ -933,12 +935,12 @@ n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){i
 !0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Ur(e,Te(r),n),await this.index.changeSummary(e,Te(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ie(e,{tag:r});o.count?.count&&this.index.storeSelection(
 e,{...o,count:await this.index.shownCount(e,r,o.count)})}ys(e,r=>!t.includes(r)),Dt(e)}};var Os=s=>s.target||dt(s);async function Ss(s,e,t){if(!Os(t)||t.targetId||t.reason===V)return;let i=await s.shown(e,Os(t));
-i&&(t.targetId=i.message_id)}function ol(s,e){if(s.target===0){s.attributes=di(s.attributes,u(e));return}s.target=u(e),s.
-expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=di(s.attributes,L(e)))}function al(s,e){Ye(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function dl(s){return s.expiresAt?{expires_at:s.
+i&&(t.targetId=i.message_id)}function ol(s,e){if(s.target===0){s.attributes=li(s.attributes,u(e));return}s.target=u(e),s.
+expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=li(s.attributes,L(e)))}function al(s,e){Ye(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function dl(s){return s.expiresAt?{expires_at:s.
 expiresAt}:{timer_seconds:s.timerSeconds}}function Gi(s,e){e&&(s.expiresAt=e,s.expiresMillis=Li(s.expiresMillis,D(e)))}function ll({
 append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||!t.timerSeconds?e?.expires_at:new Date(D(i)+1e3*t.timerSeconds).
 toISOString().slice(0,19)+i.slice(19)}function cl(s,e,t){!Ye(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?
-e.timerSeconds=0:e.timerSeconds=ci(s)||void 0)}var Oh=63,ul=s=>s?at(s):void 0,hl=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,fn=class{constructor(e){
+e.timerSeconds=0:e.timerSeconds=ui(s)||void 0)}var Oh=63,ul=s=>s?at(s):void 0,hl=(s,e)=>s.expectedRevision!==void 0&&s.timeline===e.timeline&&s.target===e.target,fn=class{constructor(e){
 this.ledger=e;this.operations=[];this.found=new Set;this.#e=!1}#e;async load(){this.operations=await ne(this.ledger.store,
 "o","p");for(let e of this.operations){if(!this.ledger.timelines.has(e.timeline))throw St("an operation lacks its timeli\
 ne");this.found.add(e),e.state==="sending"&&Object.assign(e,{state:"unknown",maybe:!0})}}takeMuteChange(){let e=this.#e;
@@ -964,7 +966,7 @@ this.#i(e,t)}async#t(e,t,i){let r=t.kind!=="append"||await la(t,i);!r&&(!t.editI
 operation(e.timeline,e.editId))return;let t={...e,kind:"edit",id:e.editId,target:e.seqId,targetId:e.id,clientTime:"",timerSeconds:void 0};
 this.ledger.config.overwritingEdits||(t.expectedRevision=this.#o(0,t)),this.enqueue(t)}recallWithdrawn(e,t,i){this.keep(
 e,t)&&this.enqueue({kind:"recall",id:`recall-${i}-${this.ledger.now}`,timeline:e.id,target:i,targetId:t})}keep(e,t){let i=!!e.
-withdrawn?.includes(t);return i&&(this.ledger.change(e.id).withdrawn=Xt(e.withdrawn,t)),i}#i(e,t){this.#s(e,t);for(let i of this.
+withdrawn?.includes(t);return i&&(this.ledger.change(e.id).withdrawn=Zt(e.withdrawn,t)),i}#i(e,t){this.#s(e,t);for(let i of this.
 operations)!i.adrift||i.timeline!==e.id||i.targetId!==t.message_id||(delete i.adrift,ol(i,t),i.reason===V?this.revive(i):
 this.setState(i,i.state))}#s(e,t){let i=this.operation(e.id,t.message_id);i?.reason!==me||i.sender!==t.sender||(i.seqId=
 u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent"),this.remove(e)}endLeaves(e,t){for(let i of this.
@@ -980,14 +982,14 @@ for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timel
 maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Oe)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
 t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);if(!i?.
 reason)return;if(i.reason===V)return Di(this.ledger,e,V);i.reason===lt&&(i.expectedRevision=await this.#r(i));let{clearedIds:r}=this.
-ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Xt(r,t)),delete i.restored,this.found.delete(i),
+ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Zt(r,t)),delete i.restored,this.found.delete(i),
 this.revive(i)}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t,i){
 let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p}=t,y={kind:r,id:n,timeline:o,
 target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p};return y.timerSeconds=t.timerSeconds??void 0,await Ss(
 this.ledger,e,y),al(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){t?.silent&&(e.attributes={[he]:"",...e.attributes});
 let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&n.target===e.target&&!n.reason);e.attributes={
 [Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&delete e.attributes[Ue];let r=m(t?.thread_seq_id)||
-L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=di(e.attributes,r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||
+L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=li(e.attributes,r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||
 (e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.ledger.shown(this.ledger.timelines.get(e.timeline),e.
 target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&hl(r,t));
 return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)!hl(e,t)||t.order<=e.order||t.state!==
@@ -1002,10 +1004,10 @@ clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0)
 o=n?"participants":"version",a=n||(t?.inboxes?m(t.recipients_version):0);if(n&&(this.link.hashes=!0),a>0&&a!==r[o]){this.
 ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!r.hash;d!==!!r.outdated&&(this.ledger.change(
 e.id).audience={...r,outdated:d})}needsAudience(e){return pn(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
-e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&hi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
+e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&mi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
 timeline:e.id,page_size:Sh}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("audience",i,async({list_participants:r,
 participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==T.Restored&&this.#i(
-this.ledger.change(e.id),n||await Ph(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&hi(o)),
+this.ledger.change(e.id),n||await Ph(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&mi(o)),
 n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(
 o):this.outbox.end(o,Je);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||this.#t!==e},i&&(e.audience.
 participants=m(i.conversation?.version)),m(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){
@@ -1026,7 +1028,7 @@ maybe:!0,restored:pn(t),expiresMillis:c};Gi(h,e.expires_at);let{sender:p="",mess
 reader){if(!this.ledger.account.former?.includes(p))return;h.sender=p,h.reason=me}if(r>i)cl(t,h,e),this.writes.push({...h,
 clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...h,
 kind:"edit",id:y,target:r,expectedRevision:x})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
-this.ledger.reader&&(this.t.recalled=Zt(this.t.recalled,e.message_id))}async adapt(e){let{equal:t}=this,i=await this.ledger.
+this.ledger.reader&&(this.t.recalled=ei(this.t.recalled,e.message_id))}async adapt(e){let{equal:t}=this,i=await this.ledger.
 get(this.t,e.target);if(!i||e.reason===V||e.reason===me)return;if(e.target>t&&e.kind==="recall")return this.#i(i),this.outbox.
 remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.kind==="append"&&o.id===i.message_id),n=this.#t.
 get(e.target);if(e.target>t&&r&&r.reason!==me)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
@@ -1041,13 +1043,13 @@ this.ledger,e,o),o.adrift=!!o.targetId&&Os(o)>t,!o.adrift&&dt(o)>t&&(o.reason=V)
 o=>!this.ledger.hasPassed(o.expiresMillis))]}#e(e,t){if(!e.targetId||Os(e)<=t)return this.outbox.end(e,V);e.adrift=!0,this.
 outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.outbox.operations)i.timeline!==e.id||i.state==="sending"||i.
 reason===V||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){for(let i of this.
-outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===V||dt(i)>t&&this.#e(i,t);ys(e,i=>i.read<=t),Jt(e,i=>i.
+outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===V||dt(i)>t&&this.#e(i,t);ys(e,i=>i.read<=t),Qt(e,i=>i.
 root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),bs(e,t),e.quietRun=void 0,this.ledger.dropSummaries(
 e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===e.id&&Oe(n)&&t.length>
 0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=!!n.maybe,n.sender&&
 (o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(o,n.reason||i):this.
 outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remove(n),n.order=o,this.outbox.operations.push(
-n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=Xt(e.recalled,t.message_id),
+n),this.outbox.requeue(n)}}async recallAgain(e,t){e.recalled?.includes(t.message_id)&&(e.recalled=Zt(e.recalled,t.message_id),
 t.revision?.redacted||this.repeat(e,[await vn(this.ledger,e,u(t))]))}async leaveAgain(){for(let e of this.ledger.account.
 quit??[])if(this.ledger.timelines.get(e)?.listed){if(this.ledger.account.missed)this.ledger.setQuit(e,!1);else if(this.ledger.
 account.restored){let t=await Ei(`${this.ledger.reader} ${this.ledger.account.history}
@@ -1062,11 +1064,11 @@ t)),ss(e)&&(e.editId=t.id),["",Je,me,V].includes(e.reason)?s.announce(e):await s
 s.editAfter(e)}function gl(s,e){let t=e?.metadata?.differs?.split(",").some(i=>i==="sender"||i==="client_time");return s.
 editId&&e?.title==="MESSAGE_ID_CONFLICT"&&!t?m(e.metadata?.seq_id):0}function bl(s,e,t){let i=ss(t)&&Mt(t)&&!t.sender&&t.
 timeline!==s.settings;if(e.discard(t),!i)return;let r=e.operation(t.timeline,t.editId);r&&e.discard(r);let n=s.change(t.
-timeline);n.withdrawn=Zt(n.withdrawn,t.id),t.state==="sent"&&e.recallWithdrawn(n,t.id,t.seqId)}var Dh=100;function vl(s,e){let{attributes:t}=J(s);return(s.type??"")===(e.type??"")&&(s.payload??"")===(e.payload??"")&&
+timeline);n.withdrawn=ei(n.withdrawn,t.id),t.state==="sent"&&e.recallWithdrawn(n,t.id,t.seqId)}var Dh=100;function vl(s,e){let{attributes:t}=J(s);return(s.type??"")===(e.type??"")&&(s.payload??"")===(e.payload??"")&&
 Object.entries(J(e).attributes??{}).every(([i,r])=>(t?.[i]??"")===r)}var yl=s=>Object.keys(J(s).attributes??{}).length,wl=(s,e)=>vl(
 s,e)&&yl(s)===yl(e);async function kl(s,e,t,i){let r=e.operation(i.timeline,i.id);if(r)return Ch(i,r);let{kind:n,clientTime:o}=i;
 if(n!=="append"||!o||s.clusterMillis(t)-D(o)<=Dh)return!1;let a=await kn(s,i.timeline,i.id);return a?.sender===s.reader&&
-la(i,a)}function Ch(s,e){return(e.target===(s.target??0)||ui(s)&&e.targetId===s.targetId)&&e.kind===s.kind&&e.clientTime===
+la(i,a)}function Ch(s,e){return(e.target===(s.target??0)||hi(s)&&e.targetId===s.targetId)&&e.kind===s.kind&&e.clientTime===
 (s.clientTime??"")&&(s.kind==="edit"?vl:wl)(e,s)}function xl(s,e,t){if(e.kind==="recall")return t==="REDACTED"||!!e.restored&&
 t==="MESSAGE_NOT_FOUND";if(e.kind!=="leave")return t==="REDACTED"&&!!H(e);let i=s.timelines.get(e.timeline);return(!!s.account.
 quit?.includes(i.id)||!!i.left&&!!i.leftAt)&&(t==="PERMISSION_DENIED"||t==="TIMELINE_NOT_FOUND")}async function Tl(s,e,t){
@@ -1077,7 +1079,7 @@ this.ledger.account))return;let e=Ih;this.#i((t,i)=>{let r=Bt(i.payload)+te(i.ty
 "")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
 let n=this.ledger.timelines.get(r.timeline);if(!Oe(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
-r,o)||!e(n,r))i.add(n);else if(hi(r)&&(n.left||n.refused))this.outbox.end(r,Je);else if(hi(r)||r.adrift&&this.#n(r)||this.#r(
+r,o)||!e(n,r))i.add(n);else if(mi(r)&&(n.left||n.refused))this.outbox.end(r,Je);else if(mi(r)||r.adrift&&this.#n(r)||this.#r(
 r))i.add(n);else if(r.adrift)this.outbox.end(r,V);else{if(!this.#o(t,r))return;t.push(r),this.#a(n,r,o)}}}#s(e,t){return!t||
 this.link.v2&&e.kind==="append"&&t.kind==="append"&&t.order<e.order}#n(e){let t=this.outbox.operation(e.timeline,e.targetId);
 return!!t&&!t.reason&&(t.order<e.order||!Oe(t))}#r(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e,t){
@@ -1136,7 +1138,7 @@ get(e),r=t.mutedUntilMillis??0;v(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"tim
 user has"),v(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
 (t.notificationLevel!=="everything");v(n,"notificationLevel","goes only with muted set to true, or to false for everythi\
 ng");let o=Number.isInteger(r)&&r>=0&&r<=Uh;v(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
-let a=zt(i.unsent,t);if(!B(t.attributes))return a;v(t.attributes[""]===void 0,"attributes","must not have an empty key");
+let a=Kt(i.unsent,t);if(!B(t.attributes))return a;v(t.attributes[""]===void 0,"attributes","must not have an empty key");
 let d=Object.entries(Pe(i.dialog,a).attributes??{}).flat();for(let l of[d,Ml(e,a).remove_attributes])for(let c of[...l,l.
 join("")])Ne("attributes",c,Nh);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
 B({...t.unsent,...Ti}))}#i(e){if(e.left)return{};let t=B(Pe(Pe(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
@@ -1201,7 +1203,7 @@ i===zh||s.hasDialog.has(i)||!s.mayHaveDialog(i)||s.isConversation(i)?!1:(s.unkno
 let e=new Set;for(let t of[...s.touched,...s.unreviewed.splice(0)])s.timelines.get(t.id)!==t||!s.lacksMark(t)||(s.change(
 t.id).conversation=!0,e.add(t.id));for(let t of e.size>0?[s.inbox,s.deviceInbox]:[]){let i=s.timelines.get(t);if(i)for await(let r of s.
 walk(i,1))e.has(r.source?.timeline)&&await s.put(s.change(t),Z(r,{}))}}var Cn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}async take(e,t,i){
-let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Qt(r[n],o))return this.
+let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Yt(r[n],o))return this.
 ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let n of t)Rs(this.ledger,
 n);for(let[n,o]of t.entries())if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),q(e)||e.complete<u(
 o))return;this.gaps.cross(e,u(i),i.digest),this.outbox.forgetSent(e),await this.stream.drain(e)}#e(){this.link.resync();
@@ -1209,7 +1211,7 @@ for(let[e,t]of this.ledger.timelines)!t.dialog?.exists&&!t.left&&this.ledger.isC
 !0)}async#t(e,t,i){let[r,n]=[e.complete+1,u(i)];if(!(n<r)){this.ledger.emit({kind:"skipped",timeline:e.id,from:r,to:n});
 for(let o of t){if(u(o)<r)continue;let a=this.ledger.isWithheld(o),d=!o.source&&o.revises?.redacted&&C(o.sender)===this.
 ledger.config.user;(a||d)&&await this.ledger.put(e,o),a||await this.stream.takeEffect(e,o)}e.id!==this.ledger.inbox&&(bs(
-e,e.complete),e.intervals[0]&&(e.unsummed=[f(e.intervals[0].first,Yt(e))]),Ll(e,n)),e.turn++,await this.stream.jump(e,n,
+e,e.complete),e.intervals[0]&&(e.unsummed=[f(e.intervals[0].first,Xt(e))]),Ll(e,n)),e.turn++,await this.stream.jump(e,n,
 i.digest)}}async skipBlindly(e){e.left||!this.link.up||this.link.catchesUp()||xs(this.ledger,e,e.announced)&&(this.ledger.
 emit({kind:"skipped",timeline:e.id,from:e.complete+1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.
 ledger.drop(e,f(1)),bs(e),Ll(e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};
@@ -1288,32 +1290,32 @@ drain(e);this.holes.park(e,t);let{source:r}=t.message;this.holes.held.length>0&&
 !r.gone&&this.ledger.timelines.get(r.timeline)?.probed&&await this.take(this.ledger.change(r.timeline),Il(t.message))}async release(){
 for(let e of this.holes.held.splice(0))await this.drain(e)}async drain(e){let t=i=>this.gaps.isNext(e,i);for(let i;!q(e)&&
 (i=this.holes.takeNext(e,t));)this.ledger.change(e.id),await this.#i(e,i);this.holes.unpark(e,e.complete)}async#i(e,{message:t,
-derived:i}){let r=u(t)>e.complete+1?t.gap?.digest:e.digest;if(!(r&&await Qt(r,t))){if(i)return;if(r)return this.ledger.damaged(
+derived:i}){let r=u(t)>e.complete+1?t.gap?.digest:e.digest;if(!(r&&await Yt(r,t))){if(i)return;if(r)return this.ledger.damaged(
 e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(e.id)&&this.#t(e,t),e.complete=u(t),e.digest=t.digest??
 "",await this.ledger.put(e,t),this.ledger.isWithheld(t))return this.outbox.echo(e,t);if(t=await this.ledger.lapsed(t),Fd(
 this.ledger,e,t),await this.index.noteTags(e,t),await this.outbox.echo(e,t),!await this.takeEffect(e,t))return;await this.
 restore.recallAgain(e,t);let n=this.ledger.timelines.get(t.source?.timeline??"");n?.listed&&!n.subscribed&&this.link.resync(),
 !t.silent&&!ct(e,t)&&(e.activityMillis=Math.max(e.activityMillis,D(t.server_time))),this.ledger.emit({kind:"arrived",timeline:e.
-id,new:ki(t)});let o=this.holes.recallOf(e,u(t));o&&!t.revision?.redacted&&await this.revisions.revise(e,o)}async takeEffect(e,t){
-if(this.ledger.refersToConversation(t))await this.#s(t);else if(xi(t))await this.revisions.revise(e,t);else if(this.ledger.
-isParticipation(t))await this.#n(t);else return t.revises?.redacted&&await this.revisions.redactCopies(e,t),!0;return!1}async#s(e){
-let{source:t={}}=e,i=this.ledger.change(t.timeline),r=!!e.revises?.redacted,n=Math.max(1,u(t))-1;if(t.gone){if(!i||u(t)<
-i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;i??=await this.ledger.create(t.timeline,n),i.left&&!r&&this.
-resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.raiseFloor(i,m(this.link.ahead.get(i.id)?.floor_seq_id));
-let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(i,a),u(a)>i.complete&&!a.revises&&i.brought++,
-!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ge(i,i.complete+1);i.complete>=u(a)&&!d||(this.holes.keepRecall(
-i,a),(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.revisions.revise(i,a))}async raiseFloor(e,t){
-if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit({kind:"trimmed",timeline:e.id,from:e.floor,
-to:t});let i=f(1,t-1);this.ledger.drop(e,i),He(e,r=>_(r.gaps,i)),e.floor=t,e.wanted=_(e.wanted,i),e.uncounted=e.overtaken=
-!0,e.complete<i.last&&(e.id===this.ledger.inbox&&!e.fromNow&&this.link.setMissed(!0),e.complete=i.last,e.announced=Math.
-max(e.announced,i.last),e.digest="",this.outbox.forgetSent(e),await this.drain(e))}async fill(e,t,i){let r=[];for(let[n,
-o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(q(e)||!w(e.wanted,a)||w(e.intervals,a)||this.
-holes.wasRevised(e,a))){if(!await this.ledger.fitsBetween(e,o,i)){this.ledger.damaged(e,a);break}await this.ledger.put(e,
-o),a===e.complete&&(e.digest=o.digest??""),await this.outbox.echo(e,o),r=O(r,f(a,a))}}for(let n of r)this.ledger.emit({kind:"\
-loaded",timeline:e.id,from:n.first,to:n.last})}async#n(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??{};if(!nd(
-t)||this.ledger.isFeed(t))return;this.link.resync();let n=this.ledger.change(t),o=D(e.server_time);if(i==="joined"){this.
-outbox.takeJoin(t,o,n?.left),this.ledger.setQuit(t,!1),await this.#a(i,e,n);let a=this.ledger.timelines.get(t);a.dialog=
-{...a.dialog,joinedMillis:Math.max(a.dialog?.joinedMillis??0,o)}}else if(i==="changed")await this.#a(i,e,n);else if(i===
+id,new:Vt(t)}),await this.recallLate(e,t)}async recallLate(e,t){let i=this.holes.recallOf(e,u(t));i&&!t.revision?.redacted&&
+await this.revisions.revise(e,i)}async takeEffect(e,t){if(this.ledger.refersToConversation(t))await this.#s(t);else if(xi(
+t))await this.revisions.revise(e,t);else if(this.ledger.isParticipation(t))await this.#n(t);else return t.revises?.redacted&&
+await this.revisions.redactCopies(e,t),!0;return!1}async#s(e){let{source:t={}}=e,i=this.ledger.change(t.timeline),r=!!e.
+revises?.redacted,n=Math.max(1,u(t))-1;if(t.gone){if(!i||u(t)<i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;
+i??=await this.ledger.create(t.timeline,n),i.left&&!r&&this.resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.
+raiseFloor(i,m(this.link.ahead.get(i.id)?.floor_seq_id));let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(
+i,a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ge(i,i.complete+
+1);i.complete>=u(a)&&!d||(this.holes.keepRecall(i,a),(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.
+revisions.revise(i,a))}async raiseFloor(e,t){if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit(
+{kind:"trimmed",timeline:e.id,from:e.floor,to:t});let i=f(1,t-1);this.ledger.drop(e,i),He(e,r=>_(r.gaps,i)),e.floor=t,e.
+wanted=_(e.wanted,i),e.uncounted=e.overtaken=!0,e.complete<i.last&&(e.id===this.ledger.inbox&&!e.fromNow&&this.link.setMissed(
+!0),e.complete=i.last,e.announced=Math.max(e.announced,i.last),e.digest="",this.outbox.forgetSent(e),await this.drain(e))}async fill(e,t,i){
+let r=[];for(let[n,o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(q(e)||!w(e.wanted,a)||w(e.
+intervals,a)||this.holes.wasRevised(e,a))){if(!await this.ledger.fitsBetween(e,o,i)){this.ledger.damaged(e,a);break}await this.
+ledger.put(e,o),a===e.complete&&(e.digest=o.digest??""),await this.outbox.echo(e,o),r=O(r,f(a,a))}}for(let n of r)this.ledger.
+emit({kind:"loaded",timeline:e.id,from:n.first,to:n.last})}async#n(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??
+{};if(!nd(t)||this.ledger.isFeed(t))return;this.link.resync();let n=this.ledger.change(t),o=D(e.server_time);if(i==="joi\
+ned"){this.outbox.takeJoin(t,o,n?.left),this.ledger.setQuit(t,!1),await this.#a(i,e,n);let a=this.ledger.timelines.get(t);
+a.dialog={...a.dialog,joinedMillis:Math.max(a.dialog?.joinedMillis??0,o)}}else if(i==="changed")await this.#a(i,e,n);else if(i===
 "removed"){if(this.outbox.endLeaves(t,o),n?.left||this.ledger.emit({kind:"left",timeline:t}),!n)return;await this.depart(
 n,(n.dialog?.joinedMillis??0)>o),n.leftAt=u(e),Vd(n,e.attributes),ra(n,r),await this.#o(n,e)}else i==="retention"?n?.left&&
 ra(n,r):i==="cleared"?n&&await this.#o(n,e):i==="deleted"&&await this.#r(t,o,n)}async#r(e,t,i){if(i?.dialog?.exists&&(i.
@@ -1390,16 +1392,16 @@ index.readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let
 H(l);if(!c)continue;let h=o.get(c.target)??ln(c.target);o.set(h.seq,h),(l.state!=="sent"||l.seqId>h.at)&&da(h,c)}let{fresh:a}=e.
 views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:h,reactions:p,following:y}=o.get(u(l))??ln(u(l));w(
 a.summaries,c)&&(h.count===0&&!e.threads||w(a.replies,c))||(d=O(d,R(c)));let F=l.revision?.redacted?[]:p,U=e.threads&&!e.
-left&&(Kt(e,c)??y);F.length+h.count===0&&!U||(t.summaries[c]={reactions:F,replies:await this.index.shownCount(e,ce(c),h)},
+left&&(Jt(e,c)??y);F.length+h.count===0&&!U||(t.summaries[c]={reactions:F,replies:await this.index.shownCount(e,ce(c),h)},
 U&&(t.summaries[c].following=!0))}return d}};function nm(s,e){let t=s.unsummed?.reduce(_,e)??e;return s.views.void=t.reduce(
 O,s.views.void),t.reduce(_,e).at(-1)?.last??0}function om(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
-e.forward;return s.views.pages.some(i=>Vt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&zo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new dn(s),t=new Vr(s),i=new Pr(s,t),r=new fn(s),n=new gn(s,t,r),o=new Tn(s,t,r,n),a=new wn(s,r),d=new Wr(
+e.forward;return s.views.pages.some(i=>zt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&zo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new dn(s),t=new Vr(s),i=new Pr(s,t),r=new fn(s),n=new gn(s,t,r),o=new Tn(s,t,r,n),a=new wn(s,r),d=new Wr(
 s,t,i,r),l=new tn(s,e),c=new en(s,r,l),h=new En(s,t),p=new In(s,l,h),y=new Ln(s,t,r,n,a,h),x=new An(s,e,t),F=new qn(s,e,
 t,r,a,h,x,p,y),U=new Cn(s,t,r,x,F),de=new nn(s,t),A=new rn(s,t),ee=new an(s,t,de),le=new on(s,t,h,y,F,U,A),qe=new _n(s,t,
 a,h,y,F),je=new cn(s,t,F),Fe=new hn(s,t,je),ze=new mn(s,e,t),st=new Qr(s,e,t,r),fe=new Yr(s,t,r,a,y,F,je),Ke=new Zr(s,t,
-i,r,y,fe),ti=new Mn(s,t,r,Ke),Q=new jn(s,e,t,r,F),vt=new Fn(s,e,t,i,r),ii=new Rn(s,t);return{ledger:s,link:t,outbox:r,audiences:n,
+i,r,y,fe),ii=new Mn(s,t,r,Ke),Q=new jn(s,e,t,r,F),vt=new Fn(s,e,t,i,r),si=new Rn(s,t);return{ledger:s,link:t,outbox:r,audiences:n,
 sender:o,expiry:c,holes:h,resets:y,stream:F,subscriptions:ee,pulls:le,repair:qe,marks:je,reports:Fe,tagMarks:ze,cursors:fe,
-dialogs:Ke,settings:ti,pages:Q,views:vt,blocks:i,threads:st,copies:d,space:ii,catchUps:U,channels:de,allowances:A}}async function Fl(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
+dialogs:Ke,settings:ii,pages:Q,views:vt,blocks:i,threads:st,copies:d,space:si,catchUps:U,channels:de,allowances:A}}async function Fl(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function Ul(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
 confirmed)s.reports.takeConfirmation(m(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){
 let i=s.ledger.known(t.timeline);if(!i)return;e.head?s.stream.head(i,u(t)):e.caught_up?await s.stream.caughtUp(i,u(t)):await s.
@@ -1411,11 +1413,11 @@ othing to change: give a type, a payload, attributes or tags"),v(!!e&&!e.revises
 e a message that the device has: load it, or give the whole content and set replace");let{type:i,payload:r,attributes:n}=J(
 e),o=a=>s.attributes?.[a]===""&&a!==Ue&&a!==he;return{...s,type:s.type||i,payload:s.payload??r,attributes:B({...n,...s.attributes},
 o)}}var Bl=16,am=4096,Wl=s=>xe(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Hl(s,e){if(e.kind===
-"recall"||e.attributes?.[$t]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Wl(Js(Bl)),s.storeAccount());let t=await oi(
+"recall"||e.attributes?.[$t]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Wl(Js(Bl)),s.storeAccount());let t=await ai(
 te(`${s.account.saltKey}
 ${e.timeline}
 ${e.id}`)),i={...e.attributes,[$t]:Wl(t.subarray(0,Bl))};return te(Object.entries(i).flat().join("")).length>am?e:{...e,
-attributes:i}}async function Gl(s,e,t,i){let{ledger:r,outbox:n}=s;if(ui(t)&&!xn(n,t)&&(t=ml(t,await i(()=>kn(r,t.timeline,t.targetId)))),
+attributes:i}}async function Gl(s,e,t,i){let{ledger:r,outbox:n}=s;if(hi(t)&&!xn(n,t)&&(t=ml(t,await i(()=>kn(r,t.timeline,t.targetId)))),
 t.kind==="edit"&&!t.replace){let o=await i(()=>Vl(s,t));t=Nl(t,o&&us(o,n.operations))}if(ad(t),!await i(()=>kl(r,n,e,t))){
 if(n.operation(t.timeline,t.id))throw new M("MESSAGE_ID_CONFLICT",`the outbox has ${JSON.stringify(t.id)} already`);return t}}
 async function $l(s,e,t,i){s.outbox.keep(e,t.id);let r=await s.outbox.prepare(e,t,await Vl(s,t)),n=i&&t.kind!=="leave"?await Hl(
@@ -1457,8 +1459,8 @@ e.get("select")??[])}var ha=(s,e)=>Object.prototype.toString.call(e)===`[object 
 Nn=["a function",Wn],Bn={type:Ae,payload:["a string or a Uint8Array",s=>Un(s)||ha("Uint8Array",s)],attributes:["a plain \
 object of strings",s=>ha("Object",s)&&Object.values(s).every(Un)],silent:Ee,merge:Ee,replace:Ee,timerSeconds:oe,tags:["a\
 n array of strings",s=>Array.isArray(s)&&s.every(Un)]},Yl={...Bn,kind:Ae,timeline:Ae,id:Ae,target:oe,clientTime:Ae,expectedRevision:oe,
-targetId:Ae},um={muted:Ee,mutedUntilMillis:oe,pinned:Ee,markedUnread:Ee,attributes:Bn.attributes,notificationLevel:[li.join(
-" or "),s=>li.includes(s)]},hm={tag:Ae,withoutReplies:Ee,last:oe,count:oe,around:oe,after:oe,optimistic:Ee},mm={first:oe,
+targetId:Ae},um={muted:Ee,mutedUntilMillis:oe,pinned:Ee,markedUnread:Ee,attributes:Bn.attributes,notificationLevel:[ci.join(
+" or "),s=>ci.includes(s)]},hm={tag:Ae,withoutReplies:Ee,last:oe,count:oe,around:oe,after:oe,optimistic:Ee},mm={first:oe,
 last:oe},Xl={user:Ae,device:Ae,conversations:Ae,maxAttempts:oe,maxAgeMillis:oe,maxBehind:oe,migrations:["an array of fun\
 ctions",s=>Array.isArray(s)&&s.every(Wn)],overwritingEdits:Ee,withoutPushes:Ee,dial:Nn,token:Nn,appVersion:Ae,onEvent:Nn,
 adoptCopy:Ee,maxStoreBytes:oe,offline:Ee};function pt(s,e,t,i=[]){v(ha("Object",e),s,"must be an object");let r=e,n=Object.
@@ -1466,7 +1468,7 @@ keys(t);for(let o of Object.keys(r))v(n.includes(o),o,`is no field of ${s}, whic
 entries(t)){let l=r[o]===void 0||r[o]===null;v(l?!i.includes(o):d(r[o]),o,"must be "+a)}}var Ds=s=>pt("the content",s,Yl);
 function Zl(s){pt("the submission",s,Yl,["kind","timeline"])}function Cs(s,e){pt("the update",s,um,e)}function ec(s){if(pt(
 "the view",s,hm,["count"]),X("last",s.last??0),X("count",s.count),X("around",s.around??0),X("after",s.after??0),v(!s.around||
-!s.last,"around","must not go with last"),!s.tag)return;Wt("tag",[s.tag]);let e=!ai(s.tag)&&!s.withoutReplies;v(e,"tag",
+!s.last,"around","must not go with last"),!s.tag)return;Wt("tag",[s.tag]);let e=!di(s.tag)&&!s.withoutReplies;v(e,"tag",
 "must not be that of a reaction, or go with withoutReplies")}var ma=s=>pt("the interval",s,mm,["first","last"]);function tc(s){
 pt("the options",s,{...Xl,store:["a Store",t=>["scan","commit"].every(i=>Wn(Object(t)[i]))]},["user","device","dial","st\
 ore"])}function ic(s){pt("the options",s,{...Xl,name:Ae,store:Nn},["user","device","dial"])}function sc(s){pt("the optio\
@@ -1500,14 +1502,14 @@ the SeqId of a message"),this.#s(e,t,o=>oa(o,i,r))}async setBlocked(e,t,i){retur
 blocks.set(t,i))}async markTagRead(e,t,i,r){return Wt("tag",[i]),this.#i(e,t,r,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){
 return X("seq",i),v(i>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,({ledger:r})=>this.
 timeline(t).left?Di(r,t,Me):rl(r.change(t),i))}async updateDialog(e,t,i){Cs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(
-e,t,n=>{n.unsent=r,Ri(n,{settings:zt({},i)})})}async clear(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.
+e,t,n=>{n.unsent=r,Ri(n,{settings:Kt({},i)})})}async clear(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.
 change(t),!1,i.outbox.waiting(t)))}async hide(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.change(t),!0,
 i.outbox.waiting(t)))}async forget(e,t){return this.#n(t),this.#s(e,t,i=>this.#e.resets.forget(i))}async evict(e,t){let i=this.#e.
 ledger.timelines.get(t),r=i?this.#e.space.objection(i):"";return v(!r,"timeline",r),this.#s(e,t,n=>this.#e.space.evict(n))}usage(){
 return this.#r(()=>this.#e.space.usage())}keepUnconsumed(e){this.#e.space.consumed.add(e)}progress(){return zl(this.#e)}markConsumed(e,t,i,r){
 return this.#s(e,t,n=>{n.consumed===i&&(n.consumed=Math.min(r,n.complete))})}async submit(e,t,{salted:i=!1}={}){let r=await Gl(
 this.#e,e,t,n=>this.#r(n));return this.#o(e,async n=>{if(!r)return;let o=n.ledger.timelines.get(t.timeline)??await n.ledger.
-create(t.timeline,0);n.settings.replaceMute(r);let a=t.kind==="append"?L(t):0;Kt(o,a)===!1&&oa(n.ledger.change(o.id),a,!0),
+create(t.timeline,0);n.settings.replaceMute(r);let a=t.kind==="append"?L(t):0;Jt(o,a)===!1&&oa(n.ledger.change(o.id),a,!0),
 await $l(n,o,r,i)})}retry(e,t,i){return this.#o(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#o(e,r=>{let n=r.outbox.
 operation(t,i);n&&bl(r.ledger,r.outbox,n)})}#t(e,t,i){return this.#o(e,r=>this.timeline(t)?i(r):Di(r.ledger,t,"UNKNOWN_T\
 IMELINE"))}#i(e,t,i,r){return X("seq",i),i>0?this.#t(e,t,r):this.#o(e,r)}#s(e,t,i){return this.#o(e,r=>{let n=r.ledger.change(
@@ -1563,7 +1565,7 @@ disk.readOnly?this.#e.force(t):this.#S(t)}),usage:()=>this.#E(e=>e.usage()),watc
 i,[e,t]);for(let n of r)this.#B({kind:"news",frame:{presence:n}})},search:e=>this.#t.search(e),call:(e,t)=>t&&this.#x?this.#_(
 e):this.#O(e),setOnline:async e=>{if(!e)return this.#T(()=>this.#t.setOnline(!1));this.#t.setOnline(!0),this.#e.disk.readOnly&&
 await this.#e.recover()},stats:async()=>this.#m.stats(),messages:(e,t)=>this.#E(()=>this.#m.messages(e,t)).then(i=>i.filter(
-r=>this.#m.isMessage(r)).map(J)),logout:()=>this.close().then(()=>fi(this.options.store))};run(e,...t){return this.#u?this.#u.
+r=>this.#m.isMessage(r)).map(J)),logout:()=>this.close().then(()=>pi(this.options.store))};run(e,...t){return this.#u?this.#u.
 then(()=>this.run(e,...t)):this.#g[e](...t)}observe(e,t,i){if(xd(e))return Xi(()=>this.#n.observe(e,t),i);if(e.of!=="syn\
 ced")return this.#i.add(e,t);let r={resolve:t,reject:i??xt};return this.#$(r).catch(r.reject),this.#o.add(r)}consume(e,t){
 this.#s.handlers.set(e,t),this.#m.keepUnconsumed(e),this.#P(async()=>this.#H(this.#m.timelines().map(i=>i.id)))}leave(e){
@@ -1604,13 +1606,13 @@ this.#o.waiting)&&this.#P(()=>this.#V(t))}#N(e){if(clearTimeout(this.#c),e===voi
 2**31-1);this.#c=setTimeout(()=>this.#R((i,r)=>i.tick(r)),t)}#B(e){if(this.#e.disk.readOnly)return;this.#n.take(e);let{onEvent:t}=this.
 options;t&&queueMicrotask(()=>t(yd(e)))}#H(e){if(!this.#e.disk.readOnly)for(let t of e)this.#s.wake(t,this.#m.timeline(t))}};
 function Es(){}var $n=class s{#e;#t;#i=new cr;constructor(e,t){this.inbox="inbox/"+e,this.settings="settings/"+e,this.#e=e,this.#t=t}static async open(e){
-tc(e);let t=i=>Vi.open({...e,offline:i});return new s(e.user,new gi(await t(e.offline),t,e.store))}async send(e,t){return Ds(
+tc(e);let t=i=>Vi.open({...e,offline:i});return new s(e.user,new bi(await t(e.offline),t,e.store))}async send(e,t){return Ds(
 t),this.submit({...t,kind:"append",timeline:e})}async edit(e,t,i){return Ds(i),this.submit({...i,kind:"edit",timeline:e,
 target:t})}async amend(e,t,i){return Ds(i),this.submit({...i,kind:"edit",timeline:e,targetId:t})}recall(e,t){return this.
 submit({kind:"recall",timeline:e,target:t})}react(e,t,i){return this.#s("react",e,t,i)}unreact(e,t,i){return this.#s("un\
 react",e,t,i)}async#s(e,t,i,r){return X("seq",i),Ne("key",r,64),this.send(t,{type:"reaction",tags:[`${e}/${i}/${r}`]})}leave(e){
 return this.submit({kind:"leave",timeline:e})}set(e,t){return this.send(this.settings,{type:e,payload:t})}prepare(e){Zl(
-e);let t=e.kind==="append"?new Date(Date.now()+this.#t.clockOffset).toISOString():"";return{...e,id:e.id||ni(),clientTime:e.
+e);let t=e.kind==="append"?new Date(Date.now()+this.#t.clockOffset).toISOString():"";return{...e,id:e.id||oi(),clientTime:e.
 clientTime||t}}async submit(e){let t=this.prepare(e),i=t.replace||t.kind==="edit"&&t.merge===!1,r=t.merge||t.kind==="edi\
 t"&&!i,n=r&&(t.payload??null)===null?void 0:xe(t.payload??""),o=fd(t);return t.kind==="append"&&!(he in o)&&this.#i.reset(
 t.timeline),await this.#t.run("submit",{...t,payload:n,attributes:o,merge:r,replace:i}),t.id}retry(e,t){return this.#t.run(
@@ -1652,7 +1654,7 @@ shared"},e):e()}async takeOver(e){let{held:t=[]}=await navigator.locks.query(),i
 !(this.fenced&&t.some(n=>n.name===this.#n&&n.clientId===i))||this.#t||!e()||(this.#i=!0,this.#e.abort())}#o(e){e!==this.#t&&
 (this.#t=e,this.#e.abort())}async#a(){for(;!this.ended.aborted;){let e=this.#e=new AbortController,t=this.#i?{steal:!0}:
 {signal:e.signal};this.#i=!1;try{this.#t?await Vn(e.signal):await navigator.locks.request(this.name,t,()=>this.#d(e))}catch(i){
-if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=ni(),i=navigator.locks.
+if(i.name!=="AbortError")throw i}finally{e.abort()}}}async#d(e){if(e.signal.aborted)return;let t=oi(),i=navigator.locks.
 request(this.#r+t,async()=>{let{held:r=[]}=await navigator.locks.query(),o=r.filter(a=>a.name.startsWith(this.#r)).map(a=>a.
 name.slice(this.#r.length)).filter(a=>a!==t);e.signal.aborted||await this.hold({id:t,rivals:o,over:e.signal,end:()=>e.abort()})});
 this.#s=Promise.allSettled([this.#s,i]),await Promise.race([Vn(e.signal),i]),this.fenced&&this.#t||await i}};var bm=5e3,Kn=class{constructor(e,t){this.host=e;this.term=t}#e=new Map;#t=[];#i;#s=Promise.resolve();async run(){let{id:e,
@@ -1693,12 +1695,12 @@ this.#e,e,a=>(e==="readonly"?n=a.count(r):(a.add("",r),a.delete(r)),t(a)));if(!n
 ConstraintError")throw o}throw i.end(),this.end()}};function ga(s,e,t){return new Promise((i,r)=>{let n=s.transaction(ba,
 e,{durability:"strict"});n.onabort=()=>r(n.error??"the transaction was aborted");try{let o=t(n.objectStore(ba));n.oncomplete=
 ()=>i(o),n.commit?.()}catch(o){r(o),n.abort()}})}async function xa(s){pe(globalThis.navigator?.locks,"navigator.locks","use Device.open"),pe(globalThis.BroadcastChannel,
-"BroadcastChannel","use Device.open"),ic(s);let e=async i=>{let r=new ka({...s,offline:i});return await r.opened,r},t=new gi(
+"BroadcastChannel","use Device.open"),ic(s);let e=async i=>{let r=new ka({...s,offline:i});return await r.opened,r},t=new bi(
 await e(s.offline),e);return vm(t,cc(s)),new $n(s.user,t)}var cc=({name:s,user:e,device:t})=>s??`tidemark/${e}#${t}`;function vm(s,e){
 let t;s.suspending=()=>{t??=new BroadcastChannel(e),t.onmessage=({data:i})=>i.is==="failed"&&s.close()},s.observe({of:"s\
 tatus"},({suspended:i})=>{i||(t?.close(),t=void 0)})}var lc=1e3,wm=2,wa=6,ka=class{constructor(e){this.options=e;this.#e=
-ni();this.#s=new AbortController;this.#r=new Map;this.#o=new Map;this.#d=0;this.#h=0;this.#u=!1;this.#f=Date.now();this.
-status=mi;this.#y=new pi;this.#t=cc(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
+oi();this.#s=new AbortController;this.#r=new Map;this.#o=new Map;this.#d=0;this.#h=0;this.#u=!1;this.#f=Date.now();this.
+status=fi;this.#y=new gi;this.#t=cc(e),this.offline=!!e.offline,this.#i=new BroadcastChannel(this.#t);let{signal:t}=this.#s;
 this.#a=new zn(this.#t,!e.store,t,i=>this.#I(i)),this.#n=navigator.locks.request(`${this.#t}/${this.#e}`,()=>{this.#i.onmessage=
 ({data:r})=>this.#T(r),this.#w({is:"who",from:this.#e});let i=setInterval(()=>this.#q(),lc);return this.#a.run().finally(
 ()=>clearInterval(i))}).catch(i=>this.#O(Y(i,"STORE"))),this.observe({of:"status"},i=>this.status=i),this.opened=this.run(
@@ -1710,7 +1712,7 @@ aborted?this.#D(r):this.#u&&e.of==="status"&&queueMicrotask(()=>this.#k(r,this.s
 this.#w({is:"unsubscribe",from:this.#e,to:this.#l,id:r})}}consume(e,t){this.#o.set(e,t),this.#c?.consume(e,t)}async close(){
 this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#O(ke());this.#c?await this.#c.close(e):e(),await this.#n}async#p(){
 await this.#n,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ke();let t=await(this.options.
-store??va)(this.#t);await fi(t).finally(()=>t.close?.())})}#m(e){let t=++this.#d;return this.#r.set(t,e),this.#l&&this.#g(
+store??va)(this.#t);await pi(t).finally(()=>t.close?.())})}#m(e){let t=++this.#d;return this.#r.set(t,e),this.#l&&this.#g(
 t,e),t}#g(e,{request:t}){this.#w({is:"request",from:this.#e,to:this.#l,id:e,request:t})}#w(e){this.#s.signal.aborted||((!e.
 to||e.to!==this.#e&&e.to!==this.#c?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#T(e)))}#T(e){if(!this.#s.signal.
 aborted&&(this.#c?.hear(e),!(e.to&&e.to!==this.#e)))switch((e.is==="opening"||e.is==="holder"||e.is==="result")&&this.#j(
@@ -1748,7 +1750,7 @@ frames:s,...e}){return s?.length?s.flatMap(Ls):[e]}var Ma="tidemark.v1.json",fc=
 "pass one")){let t=e===globalThis.WebSocket||"protocol"in Object(e.prototype),i=t?[fc,Ma,xm]:Ma,r=n=>{try{return new e(n,
 i)}catch(o){if(!t)throw o;return new e(n,Ma)}};return hr(s,(n,o)=>Tm(r(n.replace(/^http/,"ws")+"/v1/connect"),o))}function Tm(s,e){
 let t=[],i=!1,r,n=()=>{for(;t.length>0;)s.send(r?Jn(t):JSON.stringify(t.shift()))},o=d=>e.closed(d),a=async()=>{s.protocol===
-fc&&(r=yi.get(t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.
+fc&&(r=vi.get(t[0]?.hello??{})),r&&(t[0]={...t[0],hello:{...t[0].hello,announce_large:!0}},await r()),i=!0,n()};return s.
 addEventListener("open",()=>{a().catch(o)}),s.addEventListener("message",({data:d})=>{try{for(let l of Ls(JSON.parse(String(
 d))))l.checkpoint?s.send(JSON.stringify({checkpoint:l.checkpoint})):e.frame(l)}catch(l){o(l)}}),s.addEventListener("erro\
 r",()=>o(z("the WebSocket has failed"))),s.addEventListener("close",()=>o(z("the WebSocket was closed"))),{send(d){t.push(
@@ -1799,7 +1801,7 @@ metadata:Object.fromEntries(o),retry_after_millis:a?1e3*Number(a):void 0}}functi
 0;return n<128?n:n-128+128*r()};for(;i<s.length;){let[n,o]=[r(),r()];n>>>3===e&&t.push(s.subarray(i,i+o)),i+=o}return t}var Pm=8192,io=class{constructor(e,t,i,r){this.gateway=e;this.listener=t;this.patience=i;this.downgrade=r}#e=new AbortController;#t=[];#i={};#s="";#n=!1;#r;#o;get pongTime(){
 return this.#o?.pongTime}get clockStep(){return this.#o?.clockStep}send(e){if(this.#o)return this.#o.send(e);if(e.hello)
 return void this.#a(e).catch(t=>this.listener.closed(t));this.#t.push(e),this.#c()}close(){this.#e.abort(),this.#o?.close()}async#a(e){
-this.#i=e.hello;let t=yi.get(this.#i),i=t&&await this.#d(e);if(this.#e.signal.aborted)return;if(!i)return this.#o=this.downgrade.
+this.#i=e.hello;let t=vi.get(this.#i),i=t&&await this.#d(e);if(this.#e.signal.aborted)return;if(!i)return this.#o=this.downgrade.
 now(),this.#o.send(e);if(!i.ok)return this.listener.frame({goodbye:await qs(i)});let r=Promise.resolve(),n=(a,d)=>{if(a===
 "stream"&&(this.#s=`${this.gateway}/v1/frames?stream=${d.id}`),a!=="frame")return;let l=Ls(d);l.some(c=>c.welcome&&c.id===
 e.id)&&(r=r.then(t)),r=r.then(()=>l.forEach(c=>this.#l(c))).catch(c=>this.listener.closed(c))},o=a=>n("frame",a);await Zn(
@@ -1812,7 +1814,7 @@ void 0,this.#c()),this.listener.frame(e)}#c(){if(this.#n)return;this.#n=!0;let e
 let e=[...this.#t],t=Jn(this.#t);e.length-=this.#t.length,this.#r=e.find(a=>a.renew);let i={signal:this.#e.signal,keepalive:!!e[0].
 report&&t.length<=Pm},r=await Qn(this.patience,t.length,Is(this.#s,this.#i,t,i));if(r.ok)return;let n=await qs(r),o={title:Pt,
 status:409,retry_after_millis:1e3};for(let{id:a,append:d,accept_echo:l}of[...e,...this.#t])d&&l&&this.listener.frame({id:a,
-problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Da(s){let e=!1,t=new bi;return hr(s,(i,r)=>{let n=()=>new Ra(i,r,t);return e?(e=!1,n()):new io(i,r,t,{now:n,next:()=>e=
+problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Da(s){let e=!1,t=new yi;return hr(s,(i,r)=>{let n=()=>new Ra(i,r,t);return e?(e=!1,n()):new io(i,r,t,{now:n,next:()=>e=
 !0})})}var wc=9e4,Ra=class{constructor(e,t,i){this.listener=t;this.patience=i;this.pongTime=15e3;this.clockStep=1e3;this.#e=
 new AbortController;this.#s=Promise.resolve();this.#n=!1;this.#r=wc;this.#t={gateway:e,closed:this.#e.signal,hello:{},watch:{},
 following:new Map,streams:new Set,tell:r=>t.frame(r),fail:r=>t.closed(r),reopenSoon:()=>this.#a()},this.#i=new eo(this.#t)}#e;#t;#i;#s;#n;#r;send(e){
@@ -1868,15 +1870,15 @@ y(S)!==!1&&(P&&P.removeChild(S),x(S),je(S,K))}function ze(S){if(S.nodeType===Ns|
 var K=d(P);K&&(ee[K]=P),ze(P),P=P.nextSibling}}ze(t);function st(S){c(S);for(var P=S.firstChild;P;){var K=P.nextSibling,
 E=d(P);if(E){var N=ee[E];N&&no(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
 var E=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=E}}function Ke(S,P,K){var E=d(P);if(E&&delete ee[E],!K){var N=h(S,P);if(N===
-!1||(N instanceof HTMLElement&&(S=N,ze(S)),s(S,P),p(S),F(S,P)===!1))return}S.nodeName!=="TEXTAREA"?ti(S,P):_c.TEXTAREA(S,
-P)}function ti(S,P){var K=U(S,P),E=P.firstChild,N=S.firstChild,si,rt,ri,$s,wt;e:for(;E;){for($s=E.nextSibling,si=d(E);!K&&
-N;){if(ri=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=$s,N=ri;continue e}rt=d(N);var Vs=N.nodeType,kt=void 0;if(Vs===
-E.nodeType&&(Vs===Ns?(si?si!==rt&&((wt=ee[si])?ri===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
+!1||(N instanceof HTMLElement&&(S=N,ze(S)),s(S,P),p(S),F(S,P)===!1))return}S.nodeName!=="TEXTAREA"?ii(S,P):_c.TEXTAREA(S,
+P)}function ii(S,P){var K=U(S,P),E=P.firstChild,N=S.firstChild,ri,rt,ni,$s,wt;e:for(;E;){for($s=E.nextSibling,ri=d(E);!K&&
+N;){if(ni=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=$s,N=ni;continue e}rt=d(N);var Vs=N.nodeType,kt=void 0;if(Vs===
+E.nodeType&&(Vs===Ns?(ri?ri!==rt&&((wt=ee[ri])?ni===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
 !1):rt&&(kt=!1),kt=kt!==!1&&no(N,E),kt&&Ke(N,E)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
-kt){E=$s,N=ri;continue e}rt?qe(rt):Fe(N,S,!0),N=ri}if(si&&(wt=ee[si])&&no(wt,E))K||de(S,wt),Ke(wt,E);else{var Eo=l(E);Eo!==
-!1&&(Eo&&(E=Eo),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ri}fe(S,N,rt);var Xa=_c[S.nodeName];
-Xa&&Xa(S,P)}var Q=t,vt=Q.nodeType,ii=i.nodeType;if(!A){if(vt===Ns)ii===Ns?no(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
-Q=i;else if(vt===Oc||vt===Sc){if(ii===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)x(t);else{
+kt){E=$s,N=ni;continue e}rt?qe(rt):Fe(N,S,!0),N=ni}if(ri&&(wt=ee[ri])&&no(wt,E))K||de(S,wt),Ke(wt,E);else{var Eo=l(E);Eo!==
+!1&&(Eo&&(E=Eo),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ni}fe(S,N,rt);var Xa=_c[S.nodeName];
+Xa&&Xa(S,P)}var Q=t,vt=Q.nodeType,si=i.nodeType;if(!A){if(vt===Ns)si===Ns?no(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
+Q=i;else if(vt===Oc||vt===Sc){if(si===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)x(t);else{
 if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,A),le)for(var Co=0,yu=le.length;Co<yu;Co++){var Ao=ee[le[Co]];Ao&&Fe(Ao,
 Ao.parentNode,!1)}}return!A&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
 Q,t)),Q}}var Wm=Bm(Dm),Pc=Wm;function b(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
@@ -2127,10 +2129,10 @@ lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],x=ja(c.time),F=!p|
 x);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||wo(p)!==wo(c),{pending:A,recalled:ee}=c,
 le=i(c),qe=!y||!i(y)||!y.seq,je=A?.state==="queued"||A?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
 own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:A?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
-!s.isGroup})},wo(c)),{reply_to:fe,topic:Ke,forwarded_from:ti}=c.attributes,Q=fe||c.target?Qc(c,o):void 0,vt=!!c.target||
+!s.isGroup})},wo(c)),{reply_to:fe,topic:Ke,forwarded_from:ii}=c.attributes,Q=fe||c.target?Qc(c,o):void 0,vt=!!c.target||
 !!fe&&!(r&&Q?.seq===r);return[U,c===a&&b("li",{class:"unread-from"},"New messages"),b("li",{class:ze,"data-key":c.id,"da\
-ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},ao(c.sender,st),Ke?Ja(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ti&&Ja(
-`Forwarded from ${ti}`),...Ha(c).map(Ja),b("span",{class:"text"},...Ka(c.text).flatMap(ii=>iu(ii,c))),b("time",{},!ee&&(c.
+ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},ao(c.sender,st),Ke?Ja(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ii&&Ja(
+`Forwarded from ${ii}`),...Ha(c).map(Ja),b("span",{class:"text"},...Ka(c.text).flatMap(si=>iu(si,c))),b("time",{},!ee&&(c.
 streamed?"still writing \xB7 ":c.edited&&"edited \xB7 "),qa(c.time)),!ee&&lf(s,c,c.id===t)),!ee&&cf(s,c,c.id===t),!r&&af(
 s,c,c.id===t),A?uf(s,A):le&&qe&&!c.root&&!r&&!s.timeline.left&&hf(s,c.seq)),c.seq===r&&b("li",{class:"divider"},du(n))]});
 return[!!r&&s.isGone(r)&&b("li",{class:"divider"},"The first message is not available"),...d]}var du=s=>s===1?"1 reply":

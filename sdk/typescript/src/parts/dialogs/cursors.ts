@@ -235,7 +235,11 @@ export class Cursors {
     if (t.unseen) return;
     t.previewed = num(c.last_seq_id);
     t.activityMillis = Math.max(t.activityMillis, millisOf(newest?.server_time));
-    if (!sameJSON(t.newest, newest)) t.newest = newest;
+    // The inbox may have brought a recall meanwhile.
+    const held = newest && t.announced > t.previewed ? await this.ledger.shown(t, num(newest.seq_id)) : undefined;
+    const shown = held?.revision?.redacted && num(held.revision.seq_id) > t.previewed ? withoutGap(held) : newest;
+    if (!sameJSON(t.newest, shown)) t.newest = shown;
+    if (shown) await this.stream.recallLate(t, shown);
     if (this.link.hasState) await this.stream.takeRole(t, c); // otherwise the inbox tells
   }
 }

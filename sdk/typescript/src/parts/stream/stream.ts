@@ -143,6 +143,11 @@ export class Stream {
     if (source?.listed && !source.subscribed) this.link.resync();
     if (!m.silent && !isCollapsed(t, m)) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
     this.ledger.emit({ kind: "arrived", timeline: t.id, new: withoutGap(m) });
+    await this.recallLate(t, m);
+  }
+
+  /** Applies a redaction that has overtaken its message. */
+  async recallLate(t: Tracked, m: Message): Promise<void> {
     const recall = this.holes.recallOf(t, seqOf(m));
     if (recall && !m.revision?.redacted) await this.revisions.revise(t, recall);
   }
