@@ -207,6 +207,10 @@ func (w *world) checkCountJumps(m *moment) {
 		}
 		// Without the messages between the marks, the main line keeps its count while the replies take the dialog's.
 		between := record.Span(max(min(began.ReadSeqId, t.Read)+1, t.First()), max(began.ReadSeqId, t.Read))
+		if first := max(began.ReadSeqId+1, began.FloorSeqId, began.FirstSeqId); first < t.Cleared {
+			// An unsent Clear is such a mark. The cluster still counts the messages that it has removed from the store.
+			between = record.Span(first, max(t.Read, t.Cleared-1))
+		}
 		mainWaits := t.CollapsedThreads && t.Stale && !t.Knows(between) &&
 			after.Unread-after.UnreadReplies == before.Unread-before.UnreadReplies
 		var least, uncounted uint64
