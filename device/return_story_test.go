@@ -3,6 +3,8 @@ package device
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"tidemark"
 	pb "tidemark/rpc/tidemarkv1"
 )
@@ -107,6 +109,33 @@ func returnsAfter(act func(*world), stored bool, from, to uint64) func(*world) {
 	}
 }
 
+// returnsInDoubt has a damaged message make the device doubt the group. Another device reads or clears three of Bob's
+// five messages. The dialog comes before the verify, and the messages before the next count. Only two may count.
+func returnsInDoubt(elsewhere func(*world)) func(*world) {
+	return func(w *world) {
+		w.away(0)
+		w.settle()
+		w.write(group, "bob", 5)
+		damaged := proto.CloneOf(w.cluster.logs[group].visible()[1])
+		damaged.Payload = []byte("damaged")
+		w.do(input{Do: "receive"}, w.pushed(damaged))
+		w.disconnect()
+		w.require(w.ledger.Timelines[group].Doubt == Suspected, "the group is not doubted")
+		elsewhere(w)
+		for w.firstAnswer(); w.ledger.Timelines[group].Doubt != NoDoubt; w.answer() {
+			for len(w.requests) > 0 {
+				w.serve()
+			}
+		}
+		w.trickle(func() {
+			got := w.screen().row(group).Unread
+			w.require(got == 0 || got == 2, "the screen has %s", w.screen())
+		})
+		w.settle()
+		w.require(w.screen().row(group).Unread == 2, "the screen has %s", w.screen())
+	}
+}
+
 var returnStories = map[string]func(*world){
 	"a-return-counts-beside-an-unsent-mark":   returnsAfter(func(w *world) { w.at(3, "mark_read") }, true, 0, 9),
 	"a-return-counts-beside-an-unsent-rewind": returnsAfter(func(w *world) { w.at(1, "mark_unread") }, true, 3, 12),
@@ -115,6 +144,10 @@ var returnStories = map[string]func(*world){
 		w.at(3, "mark_read")
 		w.at(0, "evict")
 	}, false, 0, 9),
+	"a-doubted-conversation-takes-a-read-mark": returnsInDoubt(func(w *world) { w.markElsewhere(group, 4, 0) }),
+	"a-doubted-conversation-takes-a-floor": returnsInDoubt(func(w *world) {
+		w.cluster.updateDialogs(&pb.DialogUpdate{Timeline: group, FloorSeqId: 5})
+	}),
 	"a-return-takes-the-state-first": func(w *world) {
 		w.away(0)
 		w.write(second, "bob", 2)

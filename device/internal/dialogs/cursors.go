@@ -32,6 +32,11 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 		t.BeforeContent = last
 	}
 	if t.Frozen() {
+		// No sync repeats these marks, and the messages that follow the verify may come before the next count.
+		if t.Doubt == record.Suspected && last >= had && t.JoinedMillis == 0 && !ds.ledger.IsFeed(t.ID) {
+			t.Stale = true
+			ds.takeMarks(t, c)
+		}
 		return
 	}
 	if ds.ledger.IsFeed(t.ID) {
@@ -59,8 +64,14 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	behind := c.GetReadSeqId() < t.Read || t.Rewound || t.Cleared > 0
 	t.Stale = t.Overtaken || last < t.Complete || behind && !t.Unackable ||
 		t.Unseen && ds.link.Previews > 0
+	ds.takeMarks(t, c)
+}
+
+// takeMarks takes the marks of a cursor, and then its counts. Those of a Stale timeline are an estimate.
+func (ds *Dialogs) takeMarks(t *ledger.Timeline, c *pb.Cursor) {
+	floor := max(c.GetFirstSeqId(), c.GetFloorSeqId())
 	if ds.marks.Take(t, c.GetReadSeqId(), floor); t.Stale {
-		ds.ledger.Estimate(t, mainLineOf(t, c), max(c.GetReadSeqId()+1, floor), last)
+		ds.ledger.Estimate(t, mainLineOf(t, c), max(c.GetReadSeqId()+1, floor), c.GetLastSeqId())
 		return
 	}
 	ds.takeCounts(t, c)

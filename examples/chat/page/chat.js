@@ -15,7 +15,7 @@ globalThis[s],s,"add a polyfill");Js(1),await ai(new Uint8Array(1))}var vu,td,te
 for(let t of typeof s=="string"?te(s):s)e+=String.fromCharCode(t);return btoa(e)}function Zi(s=""){let e=atob(s),t=new Uint8Array(
 e.length);for(let i=0;i<t.length;i++)t[i]=e.charCodeAt(i);return t}function Bt(s){return s.length/4*3-(s.endsWith("==")?
 2:s.endsWith("=")?1:0)}var Qs=s=>Zi(s.payload),Tt=s=>(td??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
-td.decode(Qs(s))),m=s=>Number(s??0),u=s=>m(s?.seq_id),C=(s="")=>s.split("#",1)[0]||s;function at(s){let[e="",t=""]=/\.(\d+)/.
+td.decode(Qs(s))),h=s=>Number(s??0),u=s=>h(s?.seq_id),C=(s="")=>s.split("#",1)[0]||s;function at(s){let[e="",t=""]=/\.(\d+)/.
 exec(s)??[];return BigInt(Date.parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var D=s=>s?Date.parse(
 s):0;function W(s,e){for(let t=0,i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(
 t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,id=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>id(
@@ -26,7 +26,7 @@ return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^
 t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!di(e)||s.length>1))return"must have a reaction alone, with \
 a SeqId and a key of 1 to 64 bytes"}return s.filter(Te).length>1?"must name at most one thread":void 0}function Io(s){let e=s?.[Ue];
 return e?e.split(`
-`):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=m(s.thread_seq_id),t=Io(e?li(s.attributes,e):s.attributes);
+`):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=Io(e?li(s.attributes,e):s.attributes);
 return t.length===0||Lo(t)?[]:t}function li(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Ue]:i.join(`
 `)}}var L=s=>Te(ue(s).find(Te)),H=s=>di(ue(s)[0]),dt=s=>H(s)?.target??L(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ci=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,sd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
@@ -52,7 +52,7 @@ maxBehind:t=0,maxStoreBytes:i=0}){ns(s),rs("device",e,64),rs("user#device",`${s}
 Bytes",i)}function ad(s){let{kind:e,id:t,timeline:i,target:r=0,type:n,payload:o,attributes:a,clientTime:d,expectedRevision:l}=s;
 Xe(i),rs("message_id",t,255),Ne("type",n??"",255),v(Bt(o??"")<=262144,"payload","must have at most 256 KiB");let c=Object.
 entries(a??{}).flat();for(let F of[...c,c.join("")])Ne("attributes",F,4096);v(a?.[""]===void 0,"attributes","must not ha\
-ve an empty key"),Wt("tags",Io(a));let h=e==="append"&&a?.[he]!==void 0;v(h||!H(s),"tags","has a reaction, which must be\
+ve an empty key"),Wt("tags",Io(a));let m=e==="append"&&a?.[he]!==void 0;v(m||!H(s),"tags","has a reaction, which must be\
  a silent append"),v(!d||Fo(d),"client_time","must be in RFC 3339"),X("target",r);let p=e==="edit"||e==="recall",y=p?r>0||
 hi(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave without a target, or edit or recall with on\
 e");let x=s.timerSeconds??0;v(x!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
@@ -172,8 +172,8 @@ delete(e)?Go:void 0;if(!(i<(this.#e.get(e)??-1/0)+hd))return this.#e.set(e,i),Ho
 return this.factor*(e+(t>Ou?t/Mu:0))}ranOut(){this.factor=Math.min(2*this.factor,Su),this.#e=Date.now()}waited(e){let t=e<
 $o;t&&Math.abs(Date.now()-this.#e)<Ru||(t&&(this.factor=Math.max(this.factor/2,1)),this.#e=Date.now())}},ur=class{constructor(e,t){
 this.patience=e;this.watched=t;this.#d()}#e=new Map;#t=0;#i=0;#s;#n=!1;#r="waiting";#o=Date.now();#a;sent(e){if(e.ping)return this.#c();
-this.#t+=JSON.stringify(e).length,m(e.id)&&(this.#e.set(m(e.id),this.#t),this.#t=0,this.#r==="idle"&&this.#d())}heard(e){
-this.#r!=="idle"&&this.patience.waited(Date.now()-this.#o),this.#e.delete(m(e.id)),this.#i=e.coming_bytes??0,this.#n||=!!e.
+this.#t+=JSON.stringify(e).length,h(e.id)&&(this.#e.set(h(e.id),this.#t),this.#t=0,this.#r==="idle"&&this.#d())}heard(e){
+this.#r!=="idle"&&this.patience.waited(Date.now()-this.#o),this.#e.delete(h(e.id)),this.#i=e.coming_bytes??0,this.#n||=!!e.
 welcome,e.pong&&(this.#t=0),this.#e.size>0||this.#i>0?this.#d():this.stop()}measured(e){this.#s=Math.min(this.#s??$o,e)}stop(){
 this.#r="idle",clearTimeout(this.#a)}#d(){if(this.#r="waiting",this.#o=Date.now(),this.#n)return this.#u($o+2*(this.#s??
 0),()=>this.#l());this.#u(_u*Math.min(this.patience.factor,Pu),()=>this.#h(0))}#l(){this.#r="suspicious",this.watched.probe()}#c(){
@@ -203,16 +203,16 @@ merges_receipts||void 0}},({problem:t})=>{if(t&&I(t))return this.#w(1e3,()=>this
 e?this.#p():this.#f=void 0})}probe(){if(!this.welcomed)return;let e=Date.now();this.#d.push(this.#g({ping:{}},({pong:t={}})=>this.#_(
 e,t))),this.#d.length>Cu&&this.#t.delete(this.#d.shift())}#m(e){if(this.#r||(this.#a.heard(e),this.#l=Date.now(),e.coming_bytes))
 return;if(((e.problem??e.report_failed?.problem)?.status??0)>=500&&(this.#h=0),e.goodbye){for(let{id:r}of this.#s)this.owner.
-frame({id:r,problem:{title:Pt}});return this.#T(e.goodbye)}let t=m(e.id);if(t<pd)return this.owner.frame(e);let i=this.#t.
+frame({id:r,problem:{title:Pt}});return this.#T(e.goodbye)}let t=h(e.id);if(t<pd)return this.owner.frame(e);let i=this.#t.
 get(t);this.#t.delete(t),i?.(e)}#g(e,t){let i=++this.#o;return this.#t.set(i,t),this.send({...e,id:String(i)}),i}#w(e,t){
 if(this.#r)return;let i=setTimeout(()=>this.#e.delete(i)&&t(),Math.min(e,2**31-1));this.#e.add(i)}#T(e){let t=this.welcomed&&
 e.title==="INVALID_ARGUMENT"?this.#i.splice(0,mr):[];for(let i of t)i.reject(new Gt(e));this.end(new Gt(t.length>0?{...e,
 retry_after_millis:0}:e))}#x(e){let t=Date.now(),i=t-Math.min(this.#l,this.#c),r=this.upgraded&&t-this.#h<Du&&i>=0&&i<e,
 n=t+e-(r?i:0);r||this.probe(),this.#w(n-t,()=>{Date.now()>n+e+Vo?this.end(z("the device has slept")):this.#x(e)})}#_(e,t){
-let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#n.clockStep??1,n=Math.round(m(t.clock_millis)+r/2-e-i),
-o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;m(t.clock_millis)&&(!a||o<=a.clockError||d)&&
+let i=Math.abs(Date.now()-e)/2;this.#a.measured(2*i);let r=this.#n.clockStep??1,n=Math.round(h(t.clock_millis)+r/2-e-i),
+o=Math.ceil(i+r/2)+1,a=this.#u,d=a&&Math.abs(n-a.clockOffset)>o+a.clockError;h(t.clock_millis)&&(!a||o<=a.clockError||d)&&
 (this.#u={clockOffset:n,clockError:o}),this.#h=t.cluster_available?Date.now():0,this.owner.pong(!!t.cluster_available,this.#u)}#k({
-expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;let i=m(e)/2,r=o=>this.#k(o?.welcome??{expires_in_millis:String(
+expires_in_millis:e}){let{token:t}=this.options;if(e===void 0||!t)return;let i=h(e)/2,r=o=>this.#k(o?.welcome??{expires_in_millis:String(
 i)}),n=async()=>this.#g({renew:await t()},r);this.#w(Math.max(i,100),()=>n().catch(()=>r()))}};var Au=1e3,gd=3e4,pr=class{constructor(e,t){this.options=e;this.subscriber=t;this.status=fi;this.#i=0;this.#n=new yi;this.#o=
 !1;this.#a=new AbortController;let{signal:i}=this.#a;globalThis.addEventListener?.("online",()=>this.#d(!0),{signal:i}),
 globalThis.addEventListener?.("offline",()=>this.#d(!1),{signal:i});let r=()=>document.hidden?t.suspending():this.#l();globalThis.
@@ -263,11 +263,11 @@ get(e)??[]}};var yr=class{constructor(e,t){this.timeline=e;this.changed=t;this.o
 !1}#e;#t;#i;#s;byUser(){if(!this.#i)return;let e=new Map;for(let[t,{delivered:i,read:r,from:n}]of this.#e){let o=C(t),a=e.
 get(o)??{delivered:0,read:0};t===o&&(a.read=r),a.delivered=Math.max(a.delivered,i,a.read),n>(a.from??0)&&(a.from=n),e.set(
 o,a)}for(let t of e.values())for(let i of["delivered","read"])t[i]<(t.from??0)&&(t[i]=0);return Object.fromEntries(e)}take({
-reader:e="",delivered_seq_id:t,read_seq_id:i,from_seq_id:r,log_index:n}){let o=m(n);if(e.endsWith("#tidemark.hidden")||o<
-(this.#e.get(e)?.logIndex??0))return;let a={delivered:m(t),read:m(i),from:m(r),logIndex:o};this.#e.set(e,a),this.#i=!0,this.
+reader:e="",delivered_seq_id:t,read_seq_id:i,from_seq_id:r,log_index:n}){let o=h(n);if(e.endsWith("#tidemark.hidden")||o<
+(this.#e.get(e)?.logIndex??0))return;let a={delivered:h(t),read:h(i),from:h(r),logIndex:o};this.#e.set(e,a),this.#i=!0,this.
 changed()}count(e){if(this.clear(),!!e.read?.length){this.counts=e,this.nextPage=void 0;for(let t of e.highest??[])this.
 take({...t,reader:t.user})}}readBy(e){if(!this.counts)return;let t={};for(let i of e.map(u)){for(let r of this.counts.read??
-[])u(r)<=i&&(t[i]=m(r.users));i>m(this.counts.last_seq_id)&&(t[i]=0)}return t}restart(e){this.open=e,this.nextPage=e?void 0:
+[])u(r)<=i&&(t[i]=h(r.users));i>h(this.counts.last_seq_id)&&(t[i]=0)}return t}restart(e){this.open=e,this.nextPage=e?void 0:
 "",this.#t++,clearTimeout(this.#s);for(let t of this.#e.values())t.logIndex=0}clear(){this.restart(this.open),this.nextPage=
 "",this.#e.clear(),this.counts=void 0,this.#i=!0,this.changed()}async list(e){let t=this.#t,i=this.nextPage;if(i===void 0)
 return;this.nextPage=void 0;let r={list_cursors:{timeline:this.timeline,page_size:1e3,page_token:i}},{list_cursors:n,problem:o}=await e(
@@ -292,9 +292,9 @@ Tt({payload:xe(o.text)}).replace(/\uFFFD$/,""))}return r}forget(e){for(let t of 
 t)}#t(e){clearTimeout(this.#e.get(e)?.timer),this.#e.delete(e),this.changed(e.split(`
 `)[0])}#i(e){let t=Qs(e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;
 let n=wd(r,Number(i[1]),e.sender),o=this.#e.get(n),a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length,c=o&&(o.timer||
-d>0)?o.text:new Uint8Array;if(d>c.length||l===0||l>Fu)return;let h={text:new Uint8Array(Math.max(l,c.length))};h.text.set(
-a,d),h.text.set(c),h.timer=setTimeout(()=>{h.timer=void 0,this.changed(r)},Uu),clearTimeout(o?.timer),this.#e.delete(n),
-this.#e.set(n,h),this.changed(r),this.#e.size>ju&&this.#t(this.#e.keys().next().value)}};var Nu=1024,kd=32,xd=s=>/^(presence|typing|receipts|shown)$/.test(s.of),Bu=JSON.stringify({presence:[],receipts:[]}),kr=class{constructor(e,t){
+d>0)?o.text:new Uint8Array;if(d>c.length||l===0||l>Fu)return;let m={text:new Uint8Array(Math.max(l,c.length))};m.text.set(
+a,d),m.text.set(c),m.timer=setTimeout(()=>{m.timer=void 0,this.changed(r)},Uu),clearTimeout(o?.timer),this.#e.delete(n),
+this.#e.set(n,m),this.changed(r),this.#e.size>ju&&this.#t(this.#e.keys().next().value)}};var Nu=1024,kd=32,xd=s=>/^(presence|typing|receipts|shown)$/.test(s.of),Bu=JSON.stringify({presence:[],receipts:[]}),kr=class{constructor(e,t){
 this.user=e;this.source=t;this.shown=new ki("the screen",kd,"conversations");this.#e=new ki("presence",Nu,"users");this.#t=
 new ki("receipts",kd,"timelines");this.#i=new Set;this.#s=new Set;this.#n=new Map;this.#r=new lr(e=>this.#p(t=>t.of==="t\
 yping"&&t.timeline===e));this.#o=new vr(e=>this.#p(t=>t.of==="receipts"&&t.timeline===e));this.#a=new wr(e=>this.source.
@@ -338,7 +338,7 @@ let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&t
 r}function Vt(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var xi=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
 !s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,zt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
 e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),Td=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
-t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="recall",a={revision:String(m(s.revision?.revision)+
+t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="recall",a={revision:String(h(s.revision?.revision)+
 1),redacted:o};s={...Z(s,o?{}:i),revision:a}}return s}function _d(s,e,t){let i=s.newest&&us(s.newest,e);for(let r of e){
 if(!Mt(r)||ct(s,r)||r.seqId>0&&r.seqId<=u(s.newest))continue;let n=r.clientTime||void 0;i=Z({timeline:s.id,message_id:r.
 id,sender:r.sender??t,client_time:n},r)}return i===s.newest?s:{...s,pendingNewest:i}}function Md(s,e,t){let i=new Map(e.map(r=>[r.timeline,[]]));for(let r of e)i.get(r.timeline).push(r);return s.flatMap(r=>{
@@ -360,9 +360,9 @@ J(s.newest);return e===s.newest?s:{...s,newest:e}}var Mr=class{#e=[];send(e,t,i)
 flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var Hu=3e4,Sd="UNAVAILABLE";function Pd(s,{timeoutMillis:e,signal:t}){let i=e??Hu,r=[];return new Promise((n,o)=>{let a=()=>o(
 new M("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=setTimeout(()=>o(new M("DEADLINE_EXCEEDED",
 `the sync took over ${i} ms${d}`)),Math.min(i,2**31-1));t?.addEventListener("abort",a),r.push(()=>clearTimeout(c),()=>t?.
-removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:y})=>d=y?": "+y.message:""));let h=()=>r.push(s.observe(
-{of:"synced"},n,p)),p=y=>{if(y.reason!==Sd)return o(y);d=": "+y.message;let x=setTimeout(h,1e3);r.push(()=>clearTimeout(
-x))};h()}).finally(()=>r.forEach(n=>n()))}async function Jo(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
+removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:y})=>d=y?": "+y.message:""));let m=()=>r.push(s.observe(
+{of:"synced"},n,p)),p=y=>{if(y.reason!==Sd)return o(y);d=": "+y.message;let x=setTimeout(m,1e3);r.push(()=>clearTimeout(
+x))};m()}).finally(()=>r.forEach(n=>n()))}async function Jo(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
 reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Sd,zs(i.problem).message);if(i.problem&&e.
 length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>Jo(s,d,t)))).flat()}let{
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
@@ -393,7 +393,7 @@ history:i}=this.#e,{blocksVersion:r}=this.link,n=(e.length>0||t>0)&&i!==this.led
 t||n)}request(e){this.link.busy.has("blocks")||(this.isOutdated()?this.list("blocks"):e&&!this.link.awaitsSync()&&this.hasUnsent()&&
 this.#d())}list(e,t){let{history:i}=this.ledger.account,r=this.link.blocksVersion;this.link.ask(e,{list_blocks:{user:this.
 ledger.config.user}},({list_blocks:n,problem:o})=>(!n&&I(o)?this.link.pause(o):i===this.ledger.account.history&&(this.link.
-blocksVersion===r&&(this.link.blocksVersion=void 0),n&&this.#o(n.users??[],m(n.version),i)),t?.()))}#o(e,t,i){this.#a(e,
+blocksVersion===r&&(this.link.blocksVersion=void 0),n&&this.#o(n.users??[],h(n.version),i)),t?.()))}#o(e,t,i){this.#a(e,
 t);let{own:r,unsent:n}=this.#e;for(let o of i===this.#e.history?[]:r)!e.includes(o)&&!n.some(a=>a.user===o)&&n.push({user:o,
 blocked:!0});this.#e={users:e,version:t,history:i,unsent:n,own:r.filter(o=>e.includes(o))},this.#r()}#a(e,t){let i=this.#e;
 if(!i.attempted||t<=Math.max(i.version,i.applied??0))return;let r=n=>i.users.includes(n)!==e.includes(n);if(!([...i.users,
@@ -402,11 +402,11 @@ i.own=[...ms(i.own,[n])].sort(W):this.#s(Me));this.#n(i.attempted)}}#d(){let e=(
 {history:i}=this.ledger.account,r=[...e(t,!1),...e(t,!0)].slice(0,this.#t?1:$u),[n,o]=[!0,!1].map(d=>e(r,d).map(l=>l.user)),
 a={user:this.ledger.config.user,block:n,unblock:o};this.#e.attempted=r.map(d=>d.user),this.#r(),this.link.ask("blocks",{
 update_blocks:a},({update_blocks:d,problem:l})=>{if(this.link.doubtOutcome(l),Ht(l)||(this.#e.attempted=void 0),this.#r(),
-!d&&I(l))return this.link.pauseOutbox(l);let c=this.#e;if(d){c.applied=m(d.applied_index),c.users.length===0&&(c.history=
-i),c.users=[...ms(c.users,r)],c.own=[...ms(c.own,r)].sort(W);let h=r.some(p=>!p.blocked);for(let p of this.ledger.timelines.
-values())this.ledger.isSynced(p)||(p.unreadMentions||h&&p.unread>0)&&(this.ledger.change(p.id).uncounted=!0)}else if(r.length>
-1){this.#t=!0;return}else this.#s(l?.title??"");c.unsent=c.unsent.filter(h=>!r.some(({user:p,blocked:y})=>p===h.user&&y===
-h.blocked)),this.#t&&=c.unsent.length>0,this.#r()})}};function B(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
+!d&&I(l))return this.link.pauseOutbox(l);let c=this.#e;if(d){c.applied=h(d.applied_index),c.users.length===0&&(c.history=
+i),c.users=[...ms(c.users,r)],c.own=[...ms(c.own,r)].sort(W);let m=r.some(p=>!p.blocked);for(let p of this.ledger.timelines.
+values())this.ledger.isSynced(p)||(p.unreadMentions||m&&p.unread>0)&&(this.ledger.change(p.id).uncounted=!0)}else if(r.length>
+1){this.#t=!0;return}else this.#s(l?.title??"");c.unsent=c.unsent.filter(m=>!r.some(({user:p,blocked:y})=>p===m.user&&y===
+m.blocked)),this.#t&&=c.unsent.length>0,this.#r()})}};function B(s,e){let t=Object.entries(s??{}).filter(([i,r])=>r!==void 0&&!e?.(i,r));return t.length>0?Object.fromEntries(
 t):void 0}var fs={"named-mentions":"NOTIFICATION_LEVEL_NAMED_MENTIONS",nothing:"NOTIFICATION_LEVEL_NOTHING"},Ti={muted:void 0,
 mutedUntilMillis:void 0,notificationLevel:void 0},Qo=(s,e)=>s.muted===e.muted&&s.mutedUntilMillis===e.mutedUntilMillis&&
 s.notificationLevel===e.notificationLevel;function Kt(s,e){let t=typeof e.muted=="boolean"?e:s;return B({...s,muted:t?.muted,
@@ -449,7 +449,7 @@ i?.compacted)return e.digest??"";let r=new Ci(`tidemark ${t?"reference":i?"revis
 u64(t.seq_id).fixed(t.digest,16):i?r.text(e.sender).u64(i.seq_id).u64(i.revision).fixed(i.content_hash,32):r.fixed(await ht(
 e),32).raw([0]),r.hash(16)}async function Yt(s,e){let t=await Vu(s,e).catch(()=>"");return!!t&&t===e.digest}var Ct=s=>D(s.expires_at),Li=(s,e)=>s&&e?Math.min(s,e):s||e||void 0,ve=s=>!!s?.revision?.expired;async function Ir(s){let{
 revision:e="0",seq_id:t="0"}=s.revision??{};return{...Z(s,{}),revision:{revision:e,seq_id:t,redacted:!0,expired:!0,original_content_hash:await ht(
-s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...m(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Zo=(s,e)=>Math.floor(s[e].first/Ku),Ad=(s,e)=>rr(s,Zo(e.intervals,0))+e.list,Xo=s=>[rr(s,0),rr(s,Number.
+s)}}}var Ii=s=>ve(s)&&!s.revision.time,vs=(s,{expires_at:e,thread_seq_id:t})=>({...s,...e&&{expires_at:e},...h(t)>0&&{thread_seq_id:t}});var zu=160,Ku=1024,Zo=(s,e)=>Math.floor(s[e].first/Ku),Ad=(s,e)=>rr(s,Zo(e.intervals,0))+e.list,Xo=s=>[rr(s,0),rr(s,Number.
 MAX_SAFE_INTEGER)],Ju=(s,e=[])=>s.length===e.length&&s.every((t,i)=>t.first===e[i].first&&t.last===e[i].last);function Ed(s,e){
 s.intervals=e("stored",s.intervals),s.unsummed&&=e("unsummed",s.unsummed),s.selections&&=s.selections.map(t=>t.tag?t:{...t,
 gaps:e(t.withoutReplies?"main":"gaps",t.gaps)})}var qr=class{#e=new Map;async read(e,t){let i=await ne(e,...Xo(t.id));this.#e.
@@ -511,7 +511,7 @@ R(i)));let a=i-(i-1)%sa;!this.isTimed(t)||o.some(d=>d.first===a&&d.dueMillis<=r)
 timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=Math.min(t.copiesFrom,u(e)),ge(t)&&this.change(t.
 id))}mayPreview(e,t){return be(t)&&!ve(t)&&!ct(e,t)&&!this.isFeed(e.id)}#r(e,t){let[i,r]=[u(t),u(e.newest)];e.hiddenAt&&
 i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&be(t)&&(!L(t)||this.account.terms&&!e.threads)&&(e.revived=e.hiddenAt),!(i<
-r||i>r&&!this.mayPreview(e,t))&&(i===r&&m(t.revision?.revision)<m(e.newest?.revision?.revision)||(r>0||i===e.complete)&&
+r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.revision)||(r>0||i===e.complete)&&
 (e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}dropSummaries(e,t){let[
 i,r]=[Ot(e.id,t.first),Ot(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.
 deletes.push([i,r]),e.views.fresh.summaries=_(e.views.fresh.summaries,t)}drop(e,t){if(Se(e.intervals,t).length===0)return;
@@ -538,7 +538,7 @@ r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached?
 config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=r,e.former=ei(
 e.former,i),this.ledger.storeAccount(),this.ledger.change("inbox/"+i.replace("#","/"))}ask(){if(!this.unsure||this.link.
 busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.ledger.inbox]};this.link.ask("identify",{list_cursors:e},
-({list_cursors:t,problem:i})=>{if(!t&&I(i))return this.link.pause(i);this.unsure=!1;let r=m(t?.cursors?.[0]?.delivered_seq_id);
+({list_cursors:t,problem:i})=>{if(!t&&I(i))return this.link.pause(i);this.unsure=!1;let r=h(t?.cursors?.[0]?.delivered_seq_id);
 r<=this.#e||ar(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.operations.filter(
 t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(e);continue}
 e.maybe=!0,this.outbox.end(e,jd(e)?me:e.reason)}this.blocks.dropFound(me);for(let e of[...this.ledger.timelines.values()].
@@ -551,8 +551,8 @@ t);if(i===e.counted&&e.stale&&(e.uncounted=!0),!(i<=e.counted||s.isFeed(e.id))){
 Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Gr(s,e,e.mainLine??e,t),e.counted=i}}async function Ud(s,e,t,i,r){
 if(r<=Math.max(e.counted,e.complete))return;e.counted=r;let n=Math.max(e.read+1,j(e)),o=f(Math.min(i,n),Math.max(i,n)-1);
 if(!$r(e,o.first,o.last))return;let[a,d]=[{...It},n<i?1:-1];for(let y of await s.read(e,o))Gr(s,e,a,y,0);let l=Math.max(
-0,t.unread+d*a.unread),c=Math.max(0,(t.unreadMentions??0)+d*(a.unreadMentions??0))||void 0,h=n<i&&a.nextMention||(t.nextMention??
-0),p=h<n?(e.mainLine??e).nextMention??0:h;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Nd(s,e,t){if(ct(e,
+0,t.unread+d*a.unread),c=Math.max(0,(t.unreadMentions??0)+d*(a.unreadMentions??0))||void 0,m=n<i&&a.nextMention||(t.nextMention??
+0),p=m<n?(e.mainLine??e).nextMention??0:m;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Nd(s,e,t){if(ct(e,
 t))return Xu(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...It}];Gr(s,e,r,t);let n=Math.max(0,i.unread-r.unread),
 o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;De(e,{unread:n,unreadMentions:o,nextMention:o&&i.nextMention})}
 function Xu(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===L(t));if(!r?.unread||u(t)<r.firstUnread||u(t)>r.last||
@@ -572,8 +572,8 @@ pausedUntil=mt;this.outboxPausedUntil=mt;this.grants=0;this.acceptsWithheld=!1;t
 Object.assign(this,new s(this.ledger)),this.up=!0,this.v2=e,this.reportWithin(it.awaited)}catchesUp(){return this.up&&this.
 v2}awaitsSync(){return!this.compared}doubtOutcome(e){Ht(e)&&(this.compared=this.paged=!1,this.resync())}attempt(e,t){e.attempted=
 t,this.attempting.push(e.id),this.ledger.save(e)}#t(e){this.doubtOutcome(e);for(let t of this.attempting.splice(0)){let i=this.
-ledger.change(t);i&&!Ht(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.get(m(e.id));this.waiting.delete(
-m(e.id)),this.answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(this.ledger.inbox);return this.
+ledger.change(t);i&&!Ht(e)&&(i.attempted=void 0)}}async takeAnswer(e){let t=this.waiting.get(h(e.id));this.waiting.delete(
+h(e.id)),this.answered||=!!t,await t?.(e)}hasWholeInbox(){let e=this.ledger.timelines.get(this.ledger.inbox);return this.
 live&&(e.announced<=e.complete||e.refused)}ask(e,t,i){let{grants:r}=this;this.busy.add(e),this.waiting.set(++this.lastId,
 async o=>{this.busy.delete(e),e==="ack read"&&this.#t(o.problem),await i(o),this.grants!==r&&this.ledger.endRefusals()});
 let n=this.acceptsWithheld&&(t.sync??t.read)&&{accept_withheld:!0};return this.ledger.out.frames.push({id:String(this.lastId),
@@ -595,24 +595,24 @@ let i=this.ledger.account.forgotten??[];t!==i.includes(e)&&(t?i.length<ia?this.l
 this.ledger.account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}unfollow(e){e.subscribed&&this.up&&this.unfollowed.
 push(e.id),e.subscribed=!1}};var Ce=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function xs(s,e,t){return Ce(s,e)&&!q(e)&&t-
 e.complete>s.config.maxBehind}function Gd(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
-!1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function $d(s,e){let t=m(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function Kr(s){
+!1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function $d(s,e){let t=h(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function Kr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var Ts=(s="")=>/^\d{1,15}$/.
-test(s)?m(s):0;function Vd(s,{missed_seq_id:e,recalls:t}={}){Ge(s,Ts(e)),t==="none"&&Ge(s,s.complete+1)}function ra(s,e=""){
-let t={...s.attributes,[is]:e};s.attributes=B(t,i=>i===is&&!ge({attributes:t}))}var zd=100,Kd=(s,e=[])=>e.map(t=>({timeline:s,root:m(t.root_seq_id),unread:m(t.unread),unreadMentions:m(t.unread_mentions),
-nextMention:m(t.next_mention_seq_id),firstUnread:m(t.first_unread_seq_id),last:m(t.last_seq_id),activityMillis:D(t.active_at)})),
+test(s)?h(s):0;function Vd(s,{missed_seq_id:e,recalls:t}={}){Ge(s,Ts(e)),t==="none"&&Ge(s,s.complete+1)}function ra(s,e=""){
+let t={...s.attributes,[is]:e};s.attributes=B(t,i=>i===is&&!ge({attributes:t}))}var zd=100,Kd=(s,e=[])=>e.map(t=>({timeline:s,root:h(t.root_seq_id),unread:h(t.unread),unreadMentions:h(t.unread_mentions),
+nextMention:h(t.next_mention_seq_id),firstUnread:h(t.first_unread_seq_id),last:h(t.last_seq_id),activityMillis:D(t.active_at)})),
 Jr=(s,e)=>s.reduce((t,i)=>t+i[e],0);function na(s,e){if(!e){s.threads=s.mainLine=void 0;return}Fr(s);let t=Kd(s.id,e.latest),
-i=m(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>m(e.read_seq_id)&&
-t.length<zd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:m(
-e.read_seq_id),unread:m(e.unread),unreadMentions:m(e.unread_mentions),nextMention:0,latest:t,partial:i}}function oa(s,e,t){
+i=h(e.count)>t.length,r=t.at(-1)?.last??0;for(let n of i&&s.threads?.latest||[])!n.read&&n.last<r&&n.firstUnread>h(e.read_seq_id)&&
+t.length<zd&&!t.some(({root:a})=>a===n.root)&&t.push(n);s.uncounted||=!s.mainLine,s.mainLine??={unread:0},s.threads={read:h(
+e.read_seq_id),unread:h(e.unread),unreadMentions:h(e.unread_mentions),nextMention:0,latest:t,partial:i}}function oa(s,e,t){
 Qt(s,i=>i.root!==e),s.unsentFollows=[...s.unsentFollows??[],{root:e,following:t}],Ri(s,{follows:[{root:e,following:t}]})}
 var Qr=class{constructor(e,t,i,r){this.ledger=e;this.index=t;this.link=i;this.outbox=r}async settleThreads(e){let{threads:t}=e,
 {mainLine:i}=e;if(e.collapsedThreads=!!t||void 0,!t||!i||e.left){e.unreadReplies=e.unreadThreads=void 0;return}let r=Math.
 max(Pi(e),j(e)-1),n=[];for(let{read:l=0,...c}of t.latest){if(c.nextMention&&c.nextMention===i.nextMention){let[p]=await ks(
-this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:p?.nextMention||c.nextMention}}let h=await this.#e(e,c,Math.max(
-r,l,Si(e,ce(c.root))));h?.unread&&Jt(e,c.root)!==!1&&n.push(h)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Jr(t.latest,
+this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:p?.nextMention||c.nextMention}}let m=await this.#e(e,c,Math.max(
+r,l,Si(e,ce(c.root))));m?.unread&&Jt(e,c.root)!==!1&&n.push(m)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Jr(t.latest,
 l):0;return Math.max(0,Jr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,e.unread=i.unread+
-a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(h=>h.unreadMentions).
-map(h=>h.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
+a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(m=>m.unreadMentions).
+map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
 stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.last)return;let r=f(Math.max(
 i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Se(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
 index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Ni(this.ledger,l)),d=a.filter(l=>Bi(
@@ -633,42 +633,43 @@ let i=t?this.#e.keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].
 r)).sort(W)}};var Jd=64,Xr={with_previews:!0,max_bytes:262144},Qd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
 T.Restored&&!s.leftAt,Yr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
 n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new _s;this.#e=Jd}#e;reset(){this.pageToken="",this.roll=new _s,
-this.#e=Jd}async#t(e,t,i=0){let r=m(t.last_seq_id);if(e.left||(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&Ui(e)&&
-!this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,$d(e,t)),e.
-fromNow&&this.ledger.withContent().length===0&&(e.beforeContent=r),q(e)))return;if(this.ledger.isFeed(e.id)){await this.
-stream.raiseFloor(e,m(t.first_seq_id)),(xs(this.ledger,e,r)||this.link.live)&&(e.announced=Math.max(e.announced,r));return}
-e.announced=Math.max(e.announced,r);let n=xs(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=
-D(t.last_server_time)),await this.#r(e,t),e.left||await this.#i(e,t)}async#i(e,t){let i=m(t.last_seq_id),r=m(t.read_seq_id),
-n=Math.max(m(t.first_seq_id),m(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&r<e.read&&(e.read=e.readAcked=r,e.movedBack=
-!0),!e.overtaken&&e.role&&!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;e.stale=
-e.overtaken||i<e.complete||o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.marks.takeMarks(e,r,n);let a=Math.max(
-0,m(t.unread)-(e.threads?.unread??0)),d=Math.max(0,m(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,l=m(t.next_mention_seq_id);
-if(e.stale)return Ud(this.ledger,e,{unread:a,unreadMentions:d,nextMention:l},Math.max(r+1,n),i);let[c,h]=await ks(this.ledger,
-e,i);e.threads&&={...e.threads,nextMention:l};let p=c&&!(h&&c.unread>=a);p&&(e.threads||j(e)>e.floor||e.blanks?.length)?
-De(e,c):(De(e,{unread:a,unreadMentions:d,nextMention:d&&l}),p&&c.unread!==a&&!e.unackable&&se(e)),e.counted=i,e.uncounted=
-!1}beginList(){this.link.listed=!0,this.pageToken="",this.link.ahead.clear(),this.roll.begin(this.ledger)}async takeListed(e){
-let t=e.timeline??"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&i!==void 0)){if(r??=await this.ledger.create(t,
-m(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.resets.readmit(r),r.overtaken=!1}this.ledger.
-account.missed&&Object.assign(r,At),r.listed=!0,na(r,e.threads),Dt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((eh(e)||
-this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.ledger.
-isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken)return this.link.relist();e.listed=!1,e.threads&&={...e.
-threads,...Hr},e.role||na(e);let i=this.ledger.account.missed||e.doubt===T.Restored;i||=t&&e.refused&&this.outbox.awaitsEcho(
-e),i||=t&&e.doubt!==T.NoDoubt,(e.role&&(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.
-unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1),!this.
-ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}#s(e,t){if(!e.with_previews||t?.title!==
-"INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(
-0,zr),i=this.link.greeted&&this.#e>0,r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=th(
-t),o=qi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Xr};this.link.ask("count",{list_cursors:a},async({
-list_cursors:d,problem:l})=>{if(!d)return this.#s(a,l);this.resets.takeHistory(d.history),this.link.greeted=!0;for(let c of d.
-cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??
-[])o(c)&&await this.#n(this.ledger.change(c),n.get(c))})}async#n(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||
-e.unaccounted?se(e):e.stale=!1}async#r(e,t){if(!t.preview)return;let i=t.preview.newest?Vt(t.preview.newest):void 0,r=Object.
-keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;if(Qd(e.attributes,r)||(e.attributes=r),e.timerSeconds=
-ui(e),e.unseen=e.overtaken||m(t.last_seq_id)<e.complete,e.unseen)return;e.previewed=m(t.last_seq_id),e.activityMillis=Math.
-max(e.activityMillis,D(i?.server_time));let n=i&&e.announced>e.previewed?await this.ledger.shown(e,m(i.seq_id)):void 0,o=n?.
-revision?.redacted&&m(n.revision.seq_id)>e.previewed?Vt(n):i;Qd(e.newest,o)||(e.newest=o),o&&await this.stream.recallLate(
-e,o),this.link.hasState&&await this.stream.takeRole(e,t)}};function th(s){for(let e of s)e.overtaken=!1;return new Map(s.
-map(e=>[e.id,e.announced]))}function Yd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
+this.#e=Jd}async#t(e,t,i=0){let r=h(t.last_seq_id);if(e.left)return;if(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&
+Ui(e)&&!this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,$d(
+e,t)),e.fromNow&&this.ledger.withContent().length===0&&(e.beforeContent=r),q(e)){e.doubt===T.Suspected&&r>=i&&!e.joinedMillis&&
+!this.ledger.isFeed(e.id)&&(e.stale=!0,await this.#s(e,t));return}if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(
+e,h(t.first_seq_id)),(xs(this.ledger,e,r)||this.link.live)&&(e.announced=Math.max(e.announced,r));return}e.announced=Math.
+max(e.announced,r);let n=xs(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=D(t.last_server_time)),
+await this.#o(e,t),e.left||await this.#i(e,t)}async#i(e,t){let i=h(t.last_seq_id),r=h(t.read_seq_id),n=Math.max(h(t.first_seq_id),
+h(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&r<e.read&&(e.read=e.readAcked=r,e.movedBack=!0),!e.overtaken&&e.role&&
+!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;e.stale=e.overtaken||i<e.complete||
+o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.#s(e,t)}async#s(e,t){let i=h(t.last_seq_id),r=h(t.read_seq_id),
+n=Math.max(h(t.first_seq_id),h(t.floor_seq_id));await this.marks.takeMarks(e,r,n);let o=Math.max(0,h(t.unread)-(e.threads?.
+unread??0)),a=Math.max(0,h(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,d=h(t.next_mention_seq_id);if(e.stale)
+return Ud(this.ledger,e,{unread:o,unreadMentions:a,nextMention:d},Math.max(r+1,n),i);let[l,c]=await ks(this.ledger,e,i);
+e.threads&&={...e.threads,nextMention:d};let m=l&&!(c&&l.unread>=o);m&&(e.threads||j(e)>e.floor||e.blanks?.length)?De(e,
+l):(De(e,{unread:o,unreadMentions:a,nextMention:a&&d}),m&&l.unread!==o&&!e.unackable&&se(e)),e.counted=i,e.uncounted=!1}beginList(){
+this.link.listed=!0,this.pageToken="",this.link.ahead.clear(),this.roll.begin(this.ledger)}async takeListed(e){let t=e.timeline??
+"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&i!==void 0)){if(r??=await this.ledger.create(t,h(e.last_seq_id)),
+r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.resets.readmit(r),r.overtaken=!1}this.ledger.account.missed&&Object.
+assign(r,At),r.listed=!0,na(r,e.threads),Dt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((eh(e)||this.ledger.account.missed&&
+(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.ledger.isFeed(e.id)){e.listed=!1;return}
+if(e.stale=!0,e.role&&e.overtaken)return this.link.relist();e.listed=!1,e.threads&&={...e.threads,...Hr},e.role||na(e);let i=this.
+ledger.account.missed||e.doubt===T.Restored;i||=t&&e.refused&&this.outbox.awaitsEcho(e),i||=t&&e.doubt!==T.NoDoubt,(e.role&&
+(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){
+this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1),!this.ledger.account.listed&&(this.ledger.account.
+listed=!0,this.ledger.storeAccount()))}#n(e,t){if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.link.pause(
+t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(0,zr),i=this.link.greeted&&this.#e>0,r=i&&
+t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=th(t),o=qi(t),a={reader:this.ledger.config.
+user,timelines:[...n.keys()],...r&&Xr};this.link.ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)
+return this.#n(a,l);this.resets.takeHistory(d.history),this.link.greeted=!0;for(let c of d.cursors??[])o(c.timeline)&&await this.#t(
+this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??[])o(c)&&await this.#r(this.ledger.change(
+c),n.get(c))})}async#r(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||e.unaccounted?se(e):e.stale=!1}async#o(e,t){
+if(!t.preview)return;let i=t.preview.newest?Vt(t.preview.newest):void 0,r=Object.keys(t.preview.attributes??{}).length>0?
+t.preview.attributes:void 0;if(Qd(e.attributes,r)||(e.attributes=r),e.timerSeconds=ui(e),e.unseen=e.overtaken||h(t.last_seq_id)<
+e.complete,e.unseen)return;e.previewed=h(t.last_seq_id),e.activityMillis=Math.max(e.activityMillis,D(i?.server_time));let n=i&&
+e.announced>e.previewed?await this.ledger.shown(e,h(i.seq_id)):void 0,o=n?.revision?.redacted&&h(n.revision.seq_id)>e.previewed?
+Vt(n):i;Qd(e.newest,o)||(e.newest=o),o&&await this.stream.recallLate(e,o),this.link.hasState&&await this.stream.takeRole(
+e,t)}};function th(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}function Yd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
 0)){let{unreadFrom:o,...a}=s.attempted??{};n=Er(s,ih(s.dialog,e,a),e),s.attempted=B({unreadFrom:o}),s.read>s.readAcked&&
 !s.freshRead&&Er(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.rewinds??0)&&sh(s,t),n||!!i&&s.read>r}function ih(s,e,t){
 let{settings:i={}}=t,r=c=>(s[c]||0)!==(e[c]||0),n=c=>s.attributes?.[c]===e.attributes?.[c],o=Object.keys({...s.attributes,
@@ -696,7 +697,7 @@ link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.chan
 let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.ledger.account.token,with_previews:!0,max_bytes:e};
 this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>r?this.#n(r,t):(this.link.listed&&=!t,I(n)||this.link.
 relist(),this.link.pause(n)))}async#n(e,t){if(this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===T.
-Restored,this.link.blocksVersion=m(e.blocks_version),e.from_start&&this.ledger.account.token&&(this.ledger.setToken(),this.
+Restored,this.link.blocksVersion=h(e.blocks_version),e.from_start&&this.ledger.account.token&&(this.ledger.setToken(),this.
 ledger.endRefusals()),!this.link.listed||this.link.greeted||!this.blocks.isOutdated())return this.#r(e,t);this.blocks.list(
 "count",()=>(this.link.listed&&=!this.blocks.isOutdated(),this.#r(e,t)))}async#r(e,t){let i=!this.link.hasState||!this.#e.
 inboxAsked;if(this.link.listed){if(e.from_start&&(!t||i&&this.link.hasState))return this.link.relist();this.#e.repeats||=
@@ -713,15 +714,15 @@ this.#t.probed=!1,this.#e.probes=this.#e.inboxAsked=!0}async review(){for(let e 
 t.id,i.id))){if(!this.link.ahead.has(e.id)||!this.ledger.timelines.has(e.id)||e.left)continue;let t=this.link.ahead.get(
 e.id);t?(e.overtaken=!0,await this.#d(t),e.joinedMillis||this.link.ahead.delete(e.id)):(e.listed=e.uncounted=!1,e.counted=
 Math.max(e.counted,e.complete),De(e,{unread:0,unreadMentions:void 0,nextMention:void 0}))}}async#d(e){let t=ah(e);this.outbox.
-takeJoin(e.timeline,D(e.joined_at)),this.link.awaitsSync()&&Yd(this.ledger.change(e.timeline),t,m(e.read_seq_id))&&this.
+takeJoin(e.timeline,D(e.joined_at)),this.link.awaitsSync()&&Yd(this.ledger.change(e.timeline),t,h(e.read_seq_id))&&this.
 ledger.emit({kind:"refused",timeline:e.timeline,reason:Me}),await this.cursors.takeListed({...e,last_server_time:e.active_at,
 preview:{...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.
 movedBack||=(t.rewinds??0)>(i.dialog?.rewinds??0),i.dialog=t,i.channel=e.channel||void 0,i.quietReactions=e.quiet_reactions||
 void 0,i.reactionKeys=e.reaction_limits?.keys?.length?e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.
-per_user||void 0,!i.hiding&&i.doubt!==T.Restored&&(i.hiddenAt=i.dialog.hiddenBefore||void 0,m(e.last_seq_id)>=i.complete&&
-(i.revived=void 0)),e.hidden&&(i.hiddenTo=m(e.last_seq_id)),!e.hidden&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=
-i.dialog.hiddenBefore),(m(e.last_seq_id)>=i.complete||i.doubt===T.Restored)&&(i.activityMillis=D(e.active_at)),q(i)?i.stale=
-i.unseen=!0:this.link.v2&&!i.left&&i.complete===m(e.last_seq_id)&&(i.digest||=dh(e)))}async#l(e){let{synced:t,inboxAsked:i}=this.#e;
+per_user||void 0,!i.hiding&&i.doubt!==T.Restored&&(i.hiddenAt=i.dialog.hiddenBefore||void 0,h(e.last_seq_id)>=i.complete&&
+(i.revived=void 0)),e.hidden&&(i.hiddenTo=h(e.last_seq_id)),!e.hidden&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=
+i.dialog.hiddenBefore),(h(e.last_seq_id)>=i.complete||i.doubt===T.Restored)&&(i.activityMillis=D(e.active_at)),q(i)?i.stale=
+i.unseen=!0:this.link.v2&&!i.left&&i.complete===h(e.last_seq_id)&&(i.digest||=dh(e)))}async#l(e){let{synced:t,inboxAsked:i}=this.#e;
 for(let r of this.cursors.roll.end(this.ledger,!this.ledger.account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)
 continue;let o=r===this.ledger.settings&&n.priority>k.Background;if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.
 readmit(this.ledger.change(r)):this.ledger.isSynced(n)||o&&!n.stale&&!i?n.probed=!0:(!this.ledger.account.token||!t)&&(this.
@@ -730,10 +731,10 @@ this.ledger.now,this.ledger.storeAccount()),this.cursors.pageToken="",this.#e.sy
 compared=!0,await this.cursors.endList(),this.ledger.setToken(e)}takeDialogsChanged({access:e}){this.link.resync(),e&&(this.
 link.grants++,this.ledger.endRefusals())}mayList(){return this.ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.
 doubt===T.NoDoubt||this.#t.refused):!0}};function ah(s){return B({exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),
-pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:m(s.hidden_before_seq_id),timed:!!s.muted_until||
+pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:h(s.hidden_before_seq_id),timed:!!s.muted_until||
 void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&ci.find(e=>fs[e]===s.notification_level),joinedMillis:D(
-s.joined_at),settingsVersion:m(s.settings_version),rewinds:m(s.rewinds)})}function dh({digest:s,preview:e,last_seq_id:t}){
-return s||u(e?.newest)===m(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,en=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
+s.joined_at),settingsVersion:h(s.settings_version),rewinds:h(s.rewinds)})}function dh({digest:s,preview:e,last_seq_id:t}){
+return s||u(e?.newest)===h(t)&&e?.newest?.digest||""}var lh=500,ch=6e4,en=class{constructor(e,t,i){this.ledger=e;this.outbox=t;this.timers=i}#e=0;isDue(e){return this.ledger.
 clusterMillis(e)>=this.#e}setClockOffset(e){if(!(Math.abs(e-(this.ledger.account.offsetMillis??0))<=lh)){this.ledger.account.
 offsetMillis=e,this.ledger.storeAccount(),this.#e=0;for(let t of this.ledger.timelines.values())t.expiryDue=0}}#t(e,t){let i=ft(
 e,D(t.server_time));return this.ledger.hasPassed(i)||(e.expiryDue=Math.min(e.expiryDue,i)),this.ledger.hasPassed(i)}async reviewLifetimes(){
@@ -788,9 +789,9 @@ this.link.unfollow(i)}}#t(e){return!!e.channel&&e.listed&&e.priority===k.Backgro
 this.link.catchesUp()&&this.ledger.timelines.get(e.id)===e}};var ph=256,aa=1e3,tl=8,gh=["SYNC_PRIORITY_LOW","SYNC_PRIORITY_NORMAL","SYNC_PRIORITY_HIGH"],on=class{constructor(e,t,i,r,n,o,a){
 this.ledger=e;this.link=t;this.holes=i;this.resets=r;this.stream=n;this.catchUps=o;this.allowances=a}#e=0;async pull(e){
 let t=e.reduce((d,l)=>Math.min(d,this.holes.pullAt(l)),1/0);if(this.ledger.now<t)return this.ledger.wakeAt(t);let i=this.#t(
-e).slice(0,ph),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:m(r[l].after_seq_id),stored:Xt(
+e).slice(0,ph),r=[];for(let d of i)r.push(await this.#i(d));let n=i.map((d,l)=>({t:d,after:h(r[l].after_seq_id),stored:Xt(
 d)}));this.ledger.stats.pulls++;let o=qi(i),a={reader:this.ledger.config.user,limit:aa,have:r};this.link.ask("pull",{sync:a},
-async({sync:d,problem:l})=>{if(d)return this.#n(n,o,d);let c=i.find(({id:h})=>h===l?.metadata?.timeline);if(!c)return this.
+async({sync:d,problem:l})=>{if(d)return this.#n(n,o,d);let c=i.find(({id:m})=>m===l?.metadata?.timeline);if(!c)return this.
 link.pause(l);o(c.id)&&(l?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(this.ledger.change(c.id))||(c.
 refused=this.link.failedFor(this.ledger.change(c.id),l)))})}#t(e){let t=o=>o.priority===k.OnScreen||o.wanted.length>0,i=sn(
 e.filter(o=>!t(o)));if(i.length<2)return e;let r=++this.#e,n=i.at(r%tl?0:r%tl**2?1:-1);return e.filter(o=>t(o)||Rt(o)===
@@ -801,8 +802,8 @@ e)}}async#s({t:e,after:t,stored:i},{messages:r=[],caught_up:n={}}){if(e.complete
 id!==this.ledger.inbox&&this.ledger.drop(e,f(i+1)),await this.catchUps.take(e,r,n);let o=e.allowance,a=r.filter(d=>be(d)&&
 u(d)<=e.complete).length;o?.messages&&(o.messages=n.skipped?0:Math.max(1,o.messages-a))}async#n(e,t,i){this.resets.takeHistory(
 i.history);let r=new Map(i.timelines?.map(n=>[n.timeline?.timeline,n]));for(let n of e){let{t:o}=n;if(!t(o.id))continue;
-let a=r.get(o.id),d=this.ledger.change(o.id).floor;if(q(o))continue;if(await this.stream.raiseFloor(o,Math.max(m(a?.timeline?.
-first_seq_id),m(a?.cursor?.floor_seq_id))),u(a?.caught_up)>n.after){await this.#s(n,a);continue}let l=a?.messages??[];await this.
+let a=r.get(o.id),d=this.ledger.change(o.id).floor;if(q(o))continue;if(await this.stream.raiseFloor(o,Math.max(h(a?.timeline?.
+first_seq_id),h(a?.cursor?.floor_seq_id))),u(a?.caught_up)>n.after){await this.#s(n,a);continue}let l=a?.messages??[];await this.
 stream.fill(o,l,a?.previous_digest);for(let c of l)await this.stream.take(o,{message:c});l.length===0&&o.floor===d&&!(a??
 i).has_more&&se(o)}for(let{t:n}of e)this.holes.endPull(n)}};var bh=256,il=32,sl=8,yh=1e3,an=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}#e=new Set;#t=0;#i;reset(){
 this.#e.clear(),this.#t=0,this.#i=void 0}opens({id:e,priority:t}){let i=t===k.OnScreen&&this.ledger.isConversation(e)&&!this.
@@ -826,7 +827,7 @@ unfollow(e);let t=this.link.unfollowed.shift();this.#e.delete(t),this.link.ask("
 if(e.subscribed=!1,this.#e.delete(e.id),e.channel&&this.link.resync(),!e.left){if(e.role&&!e.resubscribed&&t.title==="PE\
 RMISSION_DENIED"){e.resubscribed=!0;return}e.unfollowable=this.link.failedFor(e,t),this.link.live||=e.unfollowable&&e.id===
 this.ledger.inbox}}#a(){this.link.unfollowed=this.link.unfollowed.filter(e=>!this.ledger.timelines.get(e)?.subscribed)}#d(e,t){
-this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var vh=16,wh=6e4,Ms=s=>({count:m(s?.count),last:m(s?.last_seq_id),read:m(s?.read_seq_id),unread:m(s?.unread),firstUnread:m(
+this.link.pause(t);for(let i of e)i.subscribed=!1,this.ledger.change(i.id)}};var vh=16,wh=6e4,Ms=s=>({count:h(s?.count),last:h(s?.last_seq_id),read:h(s?.read_seq_id),unread:h(s?.unread),firstUnread:h(
 s?.first_unread_seq_id)}),ln=s=>({seq:s,at:0,reactions:[],replies:Ms()}),dn=class{constructor(e){this.ledger=e}storeSelection(e,t){
 let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>wh,n=i.slice(0,-vh).filter(r);for(let{tag:a}of n)a!==
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!zt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
@@ -839,11 +840,11 @@ tag?n.gaps:_(n.gaps,R(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
 t.last:ut(e),ea(e,t);let{fresh:i}=e.views;i.summaries=O(i.summaries,t),i.replies=O(i.replies,t),this.storeSelection(e,ie(
 e,{})),He(e,r=>r.withoutReplies?r.gaps:O(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
-reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:m(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
+reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:h(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
 toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,L(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
 (i.count--,i.unread>0&&u(t)>=i.firstUnread&&C(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
 let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>zt(a,{})||!cs(a,i)||t.expired;He(e,a=>n(a)?a.gaps:_(a.gaps,
-r));let o=await this.ledger.get(e,r.first);(!o||Ii(o)||m(o.revision?.revision)+1!==m(t.revision))&&Oi(e),Cr(e,o),Cr(e,i)}readSummaries(e,{
+r));let o=await this.ledger.get(e,r.first);(!o||Ii(o)||h(o.revision?.revision)+1!==h(t.revision))&&Oi(e),Cr(e,o),Cr(e,i)}readSummaries(e,{
 first:t,last:i}){return ne(this.ledger.store,Ot(e.id,t),Ot(e.id,i))}async changeSummary(e,t,i){if(!w(e.intervals,t))return;
 let r=Ot(e.id,t),n=this.ledger.batch.puts.get(r),o=this.ledger.batch.deletes.some(([d,l])=>d<=r&&r<=l),a=ln(t);n?a=JSON.
 parse(n):o||(a=(await this.readSummaries(e,R(t)))[0]??a),await i(a),e.views.void=_(e.views.void,R(t)),this.ledger.batch.
@@ -851,11 +852,11 @@ puts.set(r,JSON.stringify(a))}#i(e,t,i){return e.views.reacted=t,this.changeSumm
 0)&&da(r,i))}async takeSummaries(e,t,i,r){let{fresh:n,asking:o,wished:a,reacted:d}=e.views;if(!(r<d)){for(let l of t)this.
 ledger.deleteKey(Ot(e.id,l)),a.summaries=_(a.summaries,R(l)),w(o.summaries,l)&&w(e.intervals,l)&&(n.summaries=O(n.summaries,
 R(l)),e.unsummed&&=_(e.unsummed,R(l))),w(o.replies,l)&&(n.replies=O(n.replies,R(l)));for(let l of i){let c=(l.reactions??
-[]).map(y=>({key:y.key,count:m(y.count),own:!!y.own})),h=Ms(l.replies),{following:p}=l;await this.changeSummary(e,u(l),y=>Object.
-assign(y,{at:r,reactions:c,replies:h,following:p}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
+[]).map(y=>({key:y.key,count:h(y.count),own:!!y.own})),m=Ms(l.replies),{following:p}=l;await this.changeSummary(e,u(l),y=>Object.
+assign(y,{at:r,reactions:c,replies:m,following:p}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
-void:[],reactions:[]},{gaps:c}=ie(e,t),h=ie(e,{}).gaps,p=new Map,y=new Set,x=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
-let{next:U}=l,de=w(c,U)??w(h,U)??w(e.views.void,U);if(de){l.next=a?de.last+1:de.first-1,F=0;continue}if(l.lacks===0&&!a||
+void:[],reactions:[]},{gaps:c}=ie(e,t),m=ie(e,{}).gaps,p=new Map,y=new Set,x=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
+let{next:U}=l,de=w(c,U)??w(m,U)??w(e.views.void,U);if(de){l.next=a?de.last+1:de.first-1,F=0;continue}if(l.lacks===0&&!a||
 !w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,x),Fe=a?f(U,kh(e.intervals,U,je)):f(bd(
 e.intervals,U,je),U),ze=await this.ledger.read(e,Fe);for(let fe of ze)p.set(u(fe),fe);let st=ze.some(ve)?await this.readSummaries(
 e,Fe):[];for(let fe of st)fe.replies.count>0&&y.add(fe.seq)}let A=p.get(U);if(A.revises?.expired||ve(A)&&!y.has(U)){l.void=
@@ -885,16 +886,16 @@ let t=e.cleared??0,i=e.hiding?e.hiddenAt??0:0;this.link.updateDialog(e,{floor_se
 i)},r=>{!e.left&&!r&&(this.#o(e.id),e.hiding&&e.announced>=e.hiddenAt&&this.link.resync()),!e.left&&r&&r!=="PERMISSION_D\
 ENIED"&&se(e),e.unackable=e.left?r==="PERMISSION_DENIED"&&!e.leftAt:!!r,!e.unackable&&(t>=(e.cleared??0)&&(e.cleared=void 0),
 i>=(e.hiddenAt??0)&&(e.hiding=void 0))})}takeHidden({timeline:e="",floor_seq_id:t}){let i=this.ledger.timelines.get(e);i&&
-m(t)>(i.hiddenAt??0)&&(this.ledger.change(e).hiddenAt=m(t))}async takeReceipt(e){let t=e.receipt;if(t.reader===this.ledger.
-hiddenReader())return this.takeHidden(t);if(t.reader===this.ledger.config.user){let i=this.ledger.change(t.timeline),r=m(
-t.read_seq_id);i&&(r<i.readAcked||i.movedBack&&r>i.read)&&(i.stale=!0,i.overtaken=!0),i&&await this.takeMarks(i,r,m(t.floor_seq_id))}
+h(t)>(i.hiddenAt??0)&&(this.ledger.change(e).hiddenAt=h(t))}async takeReceipt(e){let t=e.receipt;if(t.reader===this.ledger.
+hiddenReader())return this.takeHidden(t);if(t.reader===this.ledger.config.user){let i=this.ledger.change(t.timeline),r=h(
+t.read_seq_id);i&&(r<i.readAcked||i.movedBack&&r>i.read)&&(i.stale=!0,i.overtaken=!0),i&&await this.takeMarks(i,r,h(t.floor_seq_id))}
 this.ledger.emit({kind:"news",frame:e})}async takeMarks(e,t,i){e.rewound||(e.readAcked=Math.max(e.readAcked,t),t>e.read&&
 (e.read=t,e.uncounted=!0,e.overtaken=!0)),await this.stream.raiseFloor(e,i)}ack(e,t){let{user:i}=this.ledger.config,r={"\
 ack stored":this.ledger.reader,"ack read":i,hide:this.ledger.hiddenReader()}[e],n=e==="ack read"&&!!t[0].rewound,o=t.filter(
 c=>e!=="ack read"||!!c.rewound===n).slice(0,un),a=o.map(c=>({t:c,turn:c.turn,item:this.#n(c,e),rewind:n}));for(let c of n?
 o:[])this.link.attempt(c,{unreadFrom:c.read+1});let d=a.map(({item:c})=>c),l={reader:r,partial_success:!0,items:d,...n&&
 {rewind:n}};this.link.ask(e==="hide"?"ack read":e,{ack:l},c=>{if(!c.ack&&(e!=="hide"||I(c.problem)))return this.link.pause(
-c.problem);for(let h of a)this.answered(e,h,c.ack?.failed)})}#n(e,t){return t==="ack stored"?{timeline:e.id,delivered_seq_id:String(
+c.problem);for(let m of a)this.answered(e,m,c.ack?.failed)})}#n(e,t){return t==="ack stored"?{timeline:e.id,delivered_seq_id:String(
 e.complete)}:t==="hide"?{timeline:e.id,floor_seq_id:String(e.hiddenAt)}:e.rewound?{timeline:e.id,read_seq_id:String(e.read)}:
 {timeline:e.id,...this.readMarks(e),...e.cleared&&{floor_seq_id:String(e.cleared)}}}answered(e,{t,turn:i,item:r,rewind:n=!1},o){
 let a=o?.find(({timeline:d})=>d===t.id);if(e!=="ack stored"&&!a&&this.#o(t.id),t.turn===i){if(this.ledger.change(t.id),a)
@@ -905,26 +906,26 @@ let t=this.ledger.change(e);!t||!this.ledger.mayHaveDialog(e)||(t.uncounted=!0,(
 t.unsent?.markedUnread===void 0)&&this.link.resync())}isAckDue(){return this.#e??=this.ledger.now+xh,this.ledger.isDue(this.#e)?
 (this.#e=void 0,!0):!1}};function rl(s,e){e>s.read||(s.read=e-1,s.lowers=e<=s.readAcked,s.readAcked=Math.min(s.readAcked,
 s.read),s.unsentRead&&=Math.min(s.unsentRead,s.read)||void 0,s.rewound=!0,Ri(s,{unreadFrom:e}),s.uncounted=!0)}function Th(s,e,t,i){
-let r=m(t.read_seq_id),n=m(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(m(t.delivered_seq_id),
-s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,m(t.
+let r=h(t.read_seq_id),n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max(s.delivered,Math.min(h(t.delivered_seq_id),
+s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.
 main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads=
 {...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var _h=64,nl=32,Mh=1e4,hn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
 0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===T.NoDoubt&&$e(e)&&!e.rewound&&
 !e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.length>0&&(this.#i||
-this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(h=>this.#r(h)??[]),n=t>=(this.#t[0]?.
-askAt??1/0),o=this.#i||n||e.some(h=>this.#n(h));this.link.reportAround(it.idle);let a=r.length>0&&this.#s(o||i.length>0),
+this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(m=>this.#r(m)??[]),n=t>=(this.#t[0]?.
+askAt??1/0),o=this.#i||n||e.some(m=>this.#n(m));this.link.reportAround(it.idle);let a=r.length>0&&this.#s(o||i.length>0),
 d=a?this.#o(r.slice(0,un)):{};(a||r.length===0)&&(this.link.progress=new Wi);let l=a&&r.length>un;l&&this.link.reportWithin(
 0);let c=this.#a(o||l);if(c&&i.length===0)return this.#d(d);a&&i.unshift(d),c&&this.#d({})}#s(e){let{unreported:t,reportAt:i}=this.
 link.progress;return this.#t.length>=nl?!1:e||t>=_h||this.ledger.isDue(i)}#n(e){let t=this.ledger.mayHaveDialog(e.id)&&(!e.
 dialog?.exists||!!e.dialog.markedUnread);return this.carriesRead(e)&&(e.stale||!!e.unsent||t||!!(e.unsentRead&&e.threads?.
-unread))}#r(e){let t=this.#t.flatMap(o=>o.marks.get(e)??[]).filter(o=>o.turn===e.turn),i=(o,a)=>t.every(d=>m(d.item[o])<
+unread))}#r(e){let t=this.#t.flatMap(o=>o.marks.get(e)??[]).filter(o=>o.turn===e.turn),i=(o,a)=>t.every(d=>h(d.item[o])<
 a),r={};this.marks.owesStored(e)&&i("delivered_seq_id",e.complete)&&(r.delivered_seq_id=String(e.complete));let n=this.carriesRead(
-e)?this.marks.readMarks(e):{};for(let o of["read_seq_id","main_read_seq_id"])n[o]&&i(o,m(n[o]))&&(r[o]=n[o]);return Object.
+e)?this.marks.readMarks(e):{};for(let o of["read_seq_id","main_read_seq_id"])n[o]&&i(o,h(n[o]))&&(r[o]=n[o]);return Object.
 keys(r).length>0?{t:e,turn:e.turn,item:r}:void 0}#o(e){let t=++this.#e,i=this.ledger.now+Mh;this.#t.push({number:t,askAt:i,
 marks:new Map(e.map(n=>[n.t,n]))});let r=e.map(({t:n,item:{delivered_seq_id:o,...a}})=>({timeline:n.id,stored_seq_id:o,...a}));
 return{report:{number:String(t),marks:r}}}#a(e){if(this.link.busy.has("confirm"))return!1;this.#i=!1;let[t]=this.#t;return!!t&&
 (e||this.#t.length>=nl||this.ledger.isDue(t.askAt))}#d(e){this.link.ask("confirm",e,t=>{t.done||this.link.pause(t.problem)})}takeFailure(e){
-let t=this.#t.find(i=>i.number===m(e.number));t&&(t.failed=e,e.problem&&(this.#t=this.#t.filter(i=>i!==t),this.link.reportWithin(
+let t=this.#t.find(i=>i.number===h(e.number));t&&(t.failed=e,e.problem&&(this.#t=this.#t.filter(i=>i!==t),this.link.reportWithin(
 0),this.link.doubtOutcome(e.problem),this.link.recover(e.problem)))}takeConfirmation(e){for(;this.#t[0]&&this.#t[0].number<=
 e;){let{marks:t,failed:i}=this.#t.shift();for(let r of t.values())r.item.delivered_seq_id&&this.marks.answered("ack stor\
 ed",r,i?.stored),(r.item.read_seq_id??r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var mn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}markTagRead(e,t,i){let r=this.ledger.timelines.get(
@@ -947,9 +948,9 @@ ne");this.found.add(e),e.state==="sending"&&Object.assign(e,{state:"unknown",may
 return this.#e=!1,e}operation(e,t){return this.operations.find(i=>i.timeline===e&&i.id===t)}waiting(e){let t=this.operations.
 filter(i=>i.timeline===e&&!i.reason).flatMap(i=>Mt(i)?i.id:i.kind==="recall"&&i.targetId||[]);return[...this.ledger.timelines.
 get(e)?.withdrawn??[],...t]}nextOrder(){return(this.operations.at(-1)?.order??0)+1}enqueue(e){let{kind:t,id:i,timeline:r,
-target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:h,expiresAt:p,expiresMillis:y,
+target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:m,expiresAt:p,expiresMillis:y,
 targetId:x}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,order:this.nextOrder(),
-state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...B({expectedRevision:c,timerSeconds:h,
+state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...B({expectedRevision:c,timerSeconds:m,
 expiresAt:p,expiresMillis:y,targetId:x})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).dialog?.joinedMillis??
 0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(Wo(e.order),JSON.stringify(
 e))}setState(e,t){if(e.state=t,t==="sent"&&this.#a(e),t==="sent"&&Qe(e)){let i=ft(this.ledger.timelines.get(e.timeline),
@@ -984,14 +985,14 @@ t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async 
 reason)return;if(i.reason===V)return Di(this.ledger,e,V);i.reason===lt&&(i.expectedRevision=await this.#r(i));let{clearedIds:r}=this.
 ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Zt(r,t)),delete i.restored,this.found.delete(i),
 this.revive(i)}revive(e){delete e.detail,this.requeue(Object.assign(e,{reason:"",attempts:0,sinceMillis:this.ledger.now}))}async prepare(e,t,i){
-let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p}=t,y={kind:r,id:n,timeline:o,
-target:a,type:d,payload:l,attributes:c,clientTime:h,expectedRevision:p};return y.timerSeconds=t.timerSeconds??void 0,await Ss(
+let{kind:r,id:n,timeline:o,target:a,type:d,payload:l,attributes:c,clientTime:m,expectedRevision:p}=t,y={kind:r,id:n,timeline:o,
+target:a,type:d,payload:l,attributes:c,clientTime:m,expectedRevision:p};return y.timerSeconds=t.timerSeconds??void 0,await Ss(
 this.ledger,e,y),al(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){t?.silent&&(e.attributes={[he]:"",...e.attributes});
 let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&n.target===e.target&&!n.reason);e.attributes={
-[Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&delete e.attributes[Ue];let r=m(t?.thread_seq_id)||
+[Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&delete e.attributes[Ue];let r=h(t?.thread_seq_id)||
 L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=li(e.attributes,r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||
 (e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.ledger.shown(this.ledger.timelines.get(e.timeline),e.
-target??0);return t&&this.#o(m(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&hl(r,t));
+target??0);return t&&this.#o(h(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&hl(r,t));
 return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)!hl(e,t)||t.order<=e.order||t.state!==
 "queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.
 reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(Yo).at(-1)}#d(e){let t=this.ledger.
@@ -1000,8 +1001,8 @@ mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exi
 s),i=s.attributes?.[$t]===void 0?J(e):e;return await ht(i)===await ht(t)}function ca(s){s.audience?.outdated||(s.audience=
 {...s.audience,outdated:!0})}var Sh=400,pn=s=>!!(s.role||s.left||s.audience?.exists),gn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){this.#e.
-clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=m((t??i)?.participants_version),
-o=n?"participants":"version",a=n||(t?.inboxes?m(t.recipients_version):0);if(n&&(this.link.hashes=!0),a>0&&a!==r[o]){this.
+clear()}wrote(e,{append:t,revise:i}){this.link.v2&&this.#t===e&&(this.#t=void 0);let r=e.audience??{},n=h((t??i)?.participants_version),
+o=n?"participants":"version",a=n||(t?.inboxes?h(t.recipients_version):0);if(n&&(this.link.hashes=!0),a>0&&a!==r[o]){this.
 ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!r.hash;d!==!!r.outdated&&(this.ledger.change(
 e.id).audience={...r,outdated:d})}needsAudience(e){return pn(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
 e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&mi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
@@ -1010,30 +1011,30 @@ participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause
 this.ledger.change(e.id),n||await Ph(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&mi(o)),
 n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(
 o):this.outbox.end(o,Je);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||this.#t!==e},i&&(e.audience.
-participants=m(i.conversation?.version)),m(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){
+participants=h(i.conversation?.version)),h(i?.conversation?.count)>0&&!i?.conversation?.fan_out&&(e.audience.version=0)}doubtAudiences(){
 for(let e of this.outbox.operations){let t=this.ledger.timelines.get(e.timeline);if(e.adrift&&e.reason===V&&this.outbox.
 revive(e),!Qe(e)||e.reason||!pn(t))continue;let i=this.link.v2&&e.kind==="append";(e.maybe||e.state==="sending"&&!i)&&ca(
 t),e.restored=!0,this.outbox.storeOperation(e)}for(let e of this.ledger.timelines.values())e.audience&&={exists:!!e.audience.
 exists,hash:!e.audience.outdated&&e.audience.hash||""}}};async function Ph(s){if(!s||s.next_page_token)return"";let e=(s.
-participants??[]).map(t=>`${t.user} ${m(t.first_seq_id)} ${D(t.joined_at)}
-`);return Ei(e.join("")||String(m(s.recipients_version)))}var bn=(s,e)=>C(e?.sender)===s.config.user,yn=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
+participants??[]).map(t=>`${t.user} ${h(t.first_seq_id)} ${D(t.joined_at)}
+`);return Ei(e.join("")||String(h(s.recipients_version)))}var bn=(s,e)=>C(e?.sender)===s.config.user,yn=class{constructor(e,t,i,r,n){this.ledger=e;this.outbox=t;this.t=i;this.equal=
 r;this.first=n;this.recalls=[];this.writes=[];this.#e=new Map;this.#t=new Map}#e;#t;async takeEntry(e){let{t}=this,i=u(e.
-revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,m(e.revises.revision)-1),!(!e.revises.redacted||!bn(this.ledger,
+revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!bn(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await vn(this.ledger,t,i),reason:i>this.equal?V:""})}async takeMessage(e){
 let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=bn(this.ledger,e)&&H(e);if(o&&(this.writes=this.writes.filter(
 x=>dt(x)!==o.target||H(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!bn(
 this.ledger,e)&&!bn(this.ledger,n))return;r<=i?this.recalls.push(await vn(this.ledger,t,r)):this.#i(e);return}let{type:a,
-payload:d,attributes:l}=e,c=ft(t,D(e.server_time)),h={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
-maybe:!0,restored:pn(t),expiresMillis:c};Gi(h,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
-reader){if(!this.ledger.account.former?.includes(p))return;h.sender=p,h.reason=me}if(r>i)cl(t,h,e),this.writes.push({...h,
-clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...h,
+payload:d,attributes:l}=e,c=ft(t,D(e.server_time)),m={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
+maybe:!0,restored:pn(t),expiresMillis:c};Gi(m,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
+reader){if(!this.ledger.account.former?.includes(p))return;m.sender=p,m.reason=me}if(r>i)cl(t,m,e),this.writes.push({...m,
+clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...m,
 kind:"edit",id:y,target:r,expectedRevision:x})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
 this.ledger.reader&&(this.t.recalled=ei(this.t.recalled,e.message_id))}async adapt(e){let{equal:t}=this,i=await this.ledger.
 get(this.t,e.target);if(!i||e.reason===V||e.reason===me)return;if(e.target>t&&e.kind==="recall")return this.#i(i),this.outbox.
 remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.kind==="append"&&o.id===i.message_id),n=this.#t.
 get(e.target);if(e.target>t&&r&&r.reason!==me)Object.assign(r,{type:e.type,payload:e.payload,attributes:e.attributes}),this.
 outbox.remove(e);else if(e.target<=t&&n!==void 0){if(this.writes=this.writes.filter(o=>o!==r),e.expectedRevision===void 0)
-return;e.expectedRevision=n+Math.max(0,e.expectedRevision-m(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function vn(s,e,t){
+return;e.expectedRevision=n+Math.max(0,e.expectedRevision-h(i.revision?.revision)),this.outbox.storeOperation(e)}}};async function vn(s,e,t){
 return{kind:"recall",id:await Ei(`${s.reader} ${s.account.history} ${t}
 `),timeline:e.id,target:t,restored:!0}}var wn=class{constructor(e,t){this.ledger=e;this.outbox=t}async lostOperations(e,t,i){let r=new yn(this.ledger,this.outbox,
 e,t,i),n=(await this.ledger.read(e,f(Math.max(1,i)))).filter(o=>!o.source);for(let o of n)u(o)>t&&u(o.revises)>0&&await r.
@@ -1062,7 +1063,7 @@ Ye(t)?t:void 0}function ml(s,e){return v(!!e,"targetId","must be the id of a mes
 stored ones"),{...s,target:u(e)}}var fl=s=>Z({silent:he in s.attributes},s);async function pl(s,e,t){Object.assign(e,Z({},
 t)),ss(e)&&(e.editId=t.id),["",Je,me,V].includes(e.reason)?s.announce(e):await s.retry(e.timeline,e.id),e.state==="sent"&&
 s.editAfter(e)}function gl(s,e){let t=e?.metadata?.differs?.split(",").some(i=>i==="sender"||i==="client_time");return s.
-editId&&e?.title==="MESSAGE_ID_CONFLICT"&&!t?m(e.metadata?.seq_id):0}function bl(s,e,t){let i=ss(t)&&Mt(t)&&!t.sender&&t.
+editId&&e?.title==="MESSAGE_ID_CONFLICT"&&!t?h(e.metadata?.seq_id):0}function bl(s,e,t){let i=ss(t)&&Mt(t)&&!t.sender&&t.
 timeline!==s.settings;if(e.discard(t),!i)return;let r=e.operation(t.timeline,t.editId);r&&e.discard(r);let n=s.change(t.
 timeline);n.withdrawn=ei(n.withdrawn,t.id),t.state==="sent"&&e.recallWithdrawn(n,t.id,t.seqId)}var Dh=100;function vl(s,e){let{attributes:t}=J(s);return(s.type??"")===(e.type??"")&&(s.payload??"")===(e.payload??"")&&
 Object.entries(J(e).attributes??{}).every(([i,r])=>(t?.[i]??"")===r)}var yl=s=>Object.keys(J(s).attributes??{}).length,wl=(s,e)=>vl(
@@ -1101,36 +1102,36 @@ outbox.forgetSent(c)}else this.link.wasHeldBack(a)?(e.attempts--,this.link.recov
 !a||Ht(a),e.kind==="leave"&&this.link.doubtOutcome(a),this.link.pauseOutbox(a),this.outbox.requeue(e)):i?this.outbox.requeue(
 e):(a?.title===lt&&this.ledger.change(e.timeline),e.maybe&&=a?.title!=="MESSAGE_ID_CONFLICT"&&a?.title!==lt,a?.detail&&(e.
 detail=a.detail),this.outbox.end(e,a?.title??""))}};function qh(s,e,{append:t,echo:i={}}){let{fan_out:r,timer_seconds:n,
-expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},h=vs({...a,seq_id:d,server_time:l,digest:c,silent:!!i.silent},
-i);return m(i.inbox_seq_id)===0?h:{...h,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,server_time:i.inbox_server_time??
-l,source:{timeline:h.timeline,seq_id:d,digest:c,gone:!1}}}var jh=900,_n=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
+expires_at:o,...a}=e,{seq_id:d,server_time:l,digest:c}=t??{},m=vs({...a,seq_id:d,server_time:l,digest:c,silent:!!i.silent},
+i);return h(i.inbox_seq_id)===0?m:{...m,timeline:s,seq_id:i.inbox_seq_id,digest:i.inbox_digest,server_time:i.inbox_server_time??
+l,source:{timeline:m.timeline,seq_id:d,digest:c,gone:!1}}}var jh=900,_n=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.restore=i;this.holes=r;this.resets=n;this.stream=
 o}#e=new WeakMap;async#t(e){let t=new Map([[e.complete+1,await Ai(e.id)]]);e.complete>0&&e.digest&&t.set(e.complete,e.digest);
 let i=e.intervals.at(-1)?.last;i&&t.set(i,(await this.ledger.get(e,i)).digest);let r=e.intervals[0]?.first??1/0;for(let d=0,
 l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await this.ledger.get(e,l);c&&t.set(l,c.digest)}let n=this.#e.
 get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/jh)+1;for(let[d,l]of o.entries())(d%a===0||d===o.length-
-1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(d),digest:l}))}#i(e,t){let i=m(t.
-equal_to_seq_id),r=Math.max(1,m(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:m(t.differs_at_seq_id)},o=this.#e.
+1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(d),digest:l}))}#i(e,t){let i=h(t.
+equal_to_seq_id),r=Math.max(1,h(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:h(t.differs_at_seq_id)},o=this.#e.
 get(e),a=n.first!==o?.first||n.last!==o.last,d=Se(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=_l(e,t)&&a&&d.length>
 0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,complete:r,turn:n}=e;this.link.
 ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==n||this.ledger.change(e.id).complete!==
 r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.title==="TIMELINE_NOT_FOUND";!o&&
 !d&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=this.link.failedFor(e,a):(!o||!this.#i(e,o))&&await this.#s(e,o,d,i)})}async#s(e,t,i,r){
-e.id===this.ledger.inbox&&e.doubt===T.Restored&&await this.#o(e,m(t?.equal_to_seq_id)),i?await this.#r(e,r):t?await this.#n(
+e.id===this.ledger.inbox&&e.doubt===T.Restored&&await this.#o(e,h(t?.equal_to_seq_id)),i?await this.#r(e,r):t?await this.#n(
 e,t,r):await this.stream.raiseFloor(e,e.complete+2),e.doubt===T.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.
-rewindTags(e,m(t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){
-let r=m(t.timeline?.first_seq_id),n=m(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.
-fromNow)return;let o=m(t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,_l(e,
+rewindTags(e,h(t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){
+let r=h(t.timeline?.first_seq_id),n=h(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.
+fromNow)return;let o=h(t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,_l(e,
 t)){let a=w(e.intervals,e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);
 let c=Math.min(Math.max(o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,
-to:c});let h=await this.restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.
-restore.repeat(e,h)}else e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));
+to:c});let m=await this.restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.
+restore.repeat(e,m)}else e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));
 e.complete>0&&!w(e.intervals,e.complete)&&(e.digest=""),e.doubt===T.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(
 e,e.complete),Lt(e),Fh(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===
 i&&(this.holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#r(e,t){
 await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t){let i=D((await this.ledger.get(
 e,t))?.server_time)||1;for(let r of this.ledger.timelines.values()){let n=r.left&&r.leftAt||1/0;r.doubt!==T.Restored||this.
 ledger.isFeed(r.id)||n<=t||(this.ledger.change(r.id).leftAt=void 0,r.lostAfterMillis=Math.min(i,r.lostAfterMillis??i))}this.
-link.relist()}};function _l(s,e){let t=m(e.differs_at_seq_id);return t>0&&t<=s.complete||m(e.timeline?.last_seq_id)<s.complete}
+link.relist()}};function _l(s,e){let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}
 function Fh(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=
 Math.max(s.floor,s.clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiding||(s.hiddenAt=void 0)}var Uh=9223372036854,Nh=1024,Bh=100,Mn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
 this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.now))}unsentAfter(e,t){let i=this.ledger.timelines.
@@ -1148,8 +1149,8 @@ if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of t
 t),t)||this.ledger.change(t.id)}}settleDialog(e){let{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,markedUnread:o,
 attributes:a,direct:d,hiddenBefore:l=0}=this.#i(e);Object.assign(e,{muted:t,mutedUntilMillis:i,notificationLevel:r,pinned:n,
 markedUnread:o,direct:d});let c=B(a);JSON.stringify(c)!==JSON.stringify(e.dialogAttributes)&&(e.dialogAttributes=c),e.listed||=
-this.ledger.isSynced(e)&&!e.left;let h=Math.max(e.hiddenAt??0,l),p=h>(e.revived??0)&&(h>=j(e)||this.ledger.account.terms),
-y=h>=e.floor&&!!e.clearedIds?.includes(e.newest?.message_id??"");e.hidden=e.unread===0&&(y||p&&u(e.newest)<=(e.hiddenTo??
+this.ledger.isSynced(e)&&!e.left;let m=Math.max(e.hiddenAt??0,l),p=m>(e.revived??0)&&(m>=j(e)||this.ledger.account.terms),
+y=m>=e.floor&&!!e.clearedIds?.includes(e.newest?.message_id??"");e.hidden=e.unread===0&&(y||p&&u(e.newest)<=(e.hiddenTo??
 0))||void 0}mayUpdate(e){let t=$e(e)||!!e.hiding&&!e.unackable;return!this.link.awaitsSync()&&!e.unsettable&&!t&&!this.outbox.
 queuedMute(e)}updateDialogs(e){let t=e.slice(0,Bh).map(n=>[n,n.unsent]);for(let[n,o]of t)this.link.attempt(n,{settings:o});
 let i=qi(e),r={user:this.ledger.config.user,partial_success:!0,updates:t.map(([n,o])=>Ml(n.id,o))};this.link.ask("ack re\
@@ -1174,8 +1175,8 @@ Ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Gh(s,e){if(e.in
 intervals.slice(1,Pl/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Dl)&&(await s.read(e,t)).every(i=>s.refersToConversation(
 i)||s.isParticipation(i)))return Ps(s,e,t),!0;return!1}var $h=1024,Vh=64,Al=1e4,Rn=class{constructor(e,t){this.ledger=e;this.link=t;this.consumed=new Set;this.#e=[];this.#t=!1}#e;#t;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete,l=Math.min(e.around||e.last||d,d),c=n?Math.
-min(l,a[0]??l):1,h=(!e.last||e.last>d)&&!o,p=h?d:Math.max(l,...a.slice(-1)),y=f(c,p),x=e.tag?a.map(R):void 0;this.#i({timeline:t.
-id,view:JSON.stringify(e),read:y,tagged:x,loading:r,grows:h})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
+min(l,a[0]??l):1,m=(!e.last||e.last>d)&&!o,p=m?d:Math.max(l,...a.slice(-1)),y=f(c,p),x=e.tag?a.map(R):void 0;this.#i({timeline:t.
+id,view:JSON.stringify(e),read:y,tagged:x,loading:r,grows:m})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
 read:f(t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,
 e].slice(-Vh)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??
 await Pn(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
@@ -1216,7 +1217,7 @@ i.digest)}}async skipBlindly(e){e.left||!this.link.up||this.link.catchesUp()||xs
 emit({kind:"skipped",timeline:e.id,from:e.complete+1,to:e.announced}),e.id===this.ledger.inbox?this.link.setMissed(!0):(this.
 ledger.drop(e,f(1)),bs(e),Ll(e,e.announced)),e.turn++,e.wanted=[],this.link.unfollow(e),await this.stream.jump(e,e.announced))}};
 function Ll(s,e){s.stale||=s.counted<e,s.previewed<e&&Lt(s)}var An=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}isNext(e,t){return u(t)<=e.complete+1?u(t)===e.complete+
-1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&m(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){t<=e.complete||(this.
+1:this.link.catchesUp()&&!t.source&&!!t.gap?.digest&&h(t.gap.after_seq_id)<=e.complete}cross(e,t,i=""){t<=e.complete||(this.
 index.noteCrossed(e,f(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===e.complete&&
 (e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=C(t.sender)===this.
 ledger.config.user&&H(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(ut(e,R(i.target)),i.target>e.complete&&(e.untold=
@@ -1268,7 +1269,7 @@ e.floor=Math.min(e.floor,i+1),e.wanted=_(e.wanted,f(i+1)),this.beginAnew(e)}};va
 let i=t.revises,r=await this.ledger.shown(e,u(i)),n=w(e.intervals,u(i));if(n||this.holes.noteRevised(e,u(i)),i.expired&&
 u(i)>=u(e.newest)&&(e.previewAt=this.ledger.clusterMillis()),!i.redacted&&(Ii(r)||t.withheld||this.ledger.hasRunOut(r))){
 r&&!r.revision?.redacted&&await this.timers.blank(e,vs(r,t));return}let o=i.redacted||!(i.superseded||i.gone||i.compacted);
-if(!r||!o||m(r.revision?.revision)>m(i.revision))return;let a=m(r.revision?.revision)===m(i.revision);if(a&&Xh(r.revision?.
+if(!r||!o||h(r.revision?.revision)>h(i.revision))return;let a=h(r.revision?.revision)===h(i.revision);if(a&&Xh(r.revision?.
 time,t.server_time))return;let d=vs(Z(r,t),t);if(d.revision={revision:i.revision,time:t.server_time,seq_id:t.seq_id,redacted:!!i.
 redacted,original_content_hash:await ht(r),...i.expired&&{expired:!0}},!n)return void(e.newest=d);d=await this.ledger.lapsed(
 d),await this.ledger.put(e,d),!(a||ve(r)&&ve(d))&&this.ledger.emit({kind:"revised",timeline:e.id,old:r,new:d})}async redactCopies(e,t){
@@ -1302,7 +1303,7 @@ t))await this.revisions.revise(e,t);else if(this.ledger.isParticipation(t))await
 await this.revisions.redactCopies(e,t),!0;return!1}async#s(e){let{source:t={}}=e,i=this.ledger.change(t.timeline),r=!!e.
 revises?.redacted,n=Math.max(1,u(t))-1;if(t.gone){if(!i||u(t)<i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;
 i??=await this.ledger.create(t.timeline,n),i.left&&!r&&this.resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.
-raiseFloor(i,m(this.link.ahead.get(i.id)?.floor_seq_id));let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(
+raiseFloor(i,h(this.link.ahead.get(i.id)?.floor_seq_id));let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(
 i,a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ge(i,i.complete+
 1);i.complete>=u(a)&&!d||(this.holes.keepRecall(i,a),(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.
 revisions.revise(i,a))}async raiseFloor(e,t){if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit(
@@ -1330,7 +1331,7 @@ T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,await this.drain(e),this.
 e.listed=!1,e.role=void 0,(!t||!e.dialog?.exists)&&(e.threads&&={...e.threads,...Hr}),e.audience=void 0,(this.ledger.account.
 missed||e.doubt===T.Restored)&&Ge(e,e.complete+1)}async takeRole(e,t){let i=Kr(t.preview?.role);if(i===e.role)return;if(!i)
 return void await this.concludeRemoval(e);Object.assign(e,At);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.
-missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,to:m(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){
+missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,to:h(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){
 if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.id});let{cleared:t,hiding:i}=e;return await this.depart(
 e,!0),Object.assign(e,{cleared:t,hiding:i}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=
 t,e.announced=Math.max(e.announced,t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(
@@ -1340,7 +1341,7 @@ e;this.index=t;this.link=i;this.outbox=r;this.stream=n}pullPages(e){if(this.ledg
 splice(0))tt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.
 postponed=[]);for(let a of i){if(!t.views.postponed.includes(ps(a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(Mi(n)){
 if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){let{turn:r,complete:n}=e;this.link.ask("select",
-t,async o=>{let a=o.problem,d=m((o.read?.timeline??o.count_tags)?.last_seq_id);e.turn!==r||q(this.ledger.change(e.id))||
+t,async o=>{let a=o.problem,d=h((o.read?.timeline??o.count_tags)?.last_seq_id);e.turn!==r||q(this.ledger.change(e.id))||
 a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||((a?a.title==="TIMELINE_NOT_FOUND":d<n)?se(e):!a||
 t.read&&tm(a.title)?await i(o):e.refused=this.link.failedFor(e,a))})}#t(e,t){let i={timeline:e.id,reader:this.ledger.config.
 user,...t.forward?{from_seq_id:String(t.first)}:{before_seq_id:String(t.last+1)},limit:Math.min(t.last+1-t.first,aa),with_summaries:!0,
@@ -1348,20 +1349,20 @@ with_previous_digests:!0,without_reactions:!t.tag,without_replies:t.withoutRepli
 e.views.unrevised=[t.forward?f(t.first,e.complete):f(1,t.last)],e.views.replied=[],e.views.asking=ye(e.views.unrevised),
 this.ledger.stats.pulls++,this.#e(e,{read:i},async r=>{if(e.views.pages=[],!r.problem)return this.#i(e,t,r.read??{});e.views.
 postponed.push(ps(t)),e.views.retryAt=this.ledger.now+em})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
-raiseFloor(e,Math.max(m(r?.first_seq_id),m(i.floor_seq_id)));let o=m(i.next_seq_id),a=t.forward&&o?f(o):f(1,o),d=_(_(e.views.
-unrevised,f(1,e.floor-1)),a),l=[];for(let[h,p]of n.entries()){let y=u(p),x=i.previous_digests?.[h];if(w(d,y)&&!w(e.intervals,
+raiseFloor(e,Math.max(h(r?.first_seq_id),h(i.floor_seq_id)));let o=h(i.next_seq_id),a=t.forward&&o?f(o):f(1,o),d=_(_(e.views.
+unrevised,f(1,e.floor-1)),a),l=[];for(let[m,p]of n.entries()){let y=u(p),x=i.previous_digests?.[m];if(w(d,y)&&!w(e.intervals,
 y)){if(!x||!await this.ledger.fitsBetween(e,p,x)){this.ledger.damaged(e,y);break}await this.ledger.put(e,p),await this.outbox.
-echo(e,p),l=O(l,R(y)),y===e.complete&&(e.digest=p.digest??"")}d=_(d,R(y))}for(let h of l)this.ledger.emit({kind:"loaded",
-timeline:e.id,from:h.first,to:h.last});if(q(e))return;m(r?.last_seq_id)===e.complete&&(e.digest||=r?.digest??""),d=e.views.
+echo(e,p),l=O(l,R(y)),y===e.complete&&(e.digest=p.digest??"")}d=_(d,R(y))}for(let m of l)this.ledger.emit({kind:"loaded",
+timeline:e.id,from:m.first,to:m.last});if(q(e))return;h(r?.last_seq_id)===e.complete&&(e.digest||=r?.digest??""),d=e.views.
 replied.reduce(_,d);let c=ie(e,t);d.length>0&&this.index.storeSelection(e,{...c,gaps:d.reduce(O,c.gaps)}),await this.index.
-takeSummaries(e,n.map(u),i.summaries??[],m(r?.last_seq_id))}async takeReacted({timeline:e,last_seq_id:t,summaries:i=[],incomplete:r}){
-let n=this.ledger.known(e);if(!n)return;let o=m(t),{asking:a,reacted:d,toldTo:l}=n.views,c=q(n)||o<Math.max(d,l);n.views.
-toldTo=Math.max(l,o),r&&(ut(n),n.untold=O(n.untold,f(n.complete+1,o)));let h=this.outbox.operations.filter(p=>p.timeline===
-n.id&&!p.reason);for(let p of i){let y=u(p);y>n.complete?n.untold=O(n.untold,R(y)):c||h.some(x=>H(x)?.target===y)?ut(n,R(
+takeSummaries(e,n.map(u),i.summaries??[],h(r?.last_seq_id))}async takeReacted({timeline:e,last_seq_id:t,summaries:i=[],incomplete:r}){
+let n=this.ledger.known(e);if(!n)return;let o=h(t),{asking:a,reacted:d,toldTo:l}=n.views,c=q(n)||o<Math.max(d,l);n.views.
+toldTo=Math.max(l,o),r&&(ut(n),n.untold=O(n.untold,f(n.complete+1,o)));let m=this.outbox.operations.filter(p=>p.timeline===
+n.id&&!p.reason);for(let p of i){let y=u(p);y>n.complete?n.untold=O(n.untold,R(y)):c||m.some(x=>H(x)?.target===y)?ut(n,R(
 y)):(a.summaries=_(a.summaries,R(y)),await this.index.takeReactions(n,p,o))}}#s(e){let{wished:t}=e.views,i=[...t.tags].slice(
 0,ua),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<ua;a++)r.push(a);r.length<ua&&(e.views.countAt=
 this.ledger.now+Zh),e.views.asking=ye(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
-map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??[],m(o.
+map(String)};this.#e(e,{count_tags:n},async({count_tags:o={}})=>{await this.index.takeSummaries(e,r,o.summaries??[],h(o.
 last_seq_id));for(let a of o.counts??[])this.index.storeSelection(e,{...ie(e,a),count:Ms(a)}),e.views.wished.tags.delete(
 a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var ql=256,im=16,sm=100,rm={messages:[],void:[],reactions:[],pages:[],more:!1},Fn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.blocks=r;this.outbox=n}async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),n=await this.#e(
@@ -1369,9 +1370,9 @@ e,t,i),o=await this.#a(e,t,i),a=n?ye():o;return r.length===0&&!Mi(a)?[i]:[i,()=>
 ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(O,l.summaries);for(let c of a.tags)l.tags.add(c);
 this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(j(e),Te(t.tag)+1),n=this.#t(e,t),o=Math.min(
 i||t.last||n,n),a=await this.#i(e,t,f(r,o)),d=i?await this.#s(e,t,f(Math.max(r,o+1),e.complete)):rm,l=[...a.pages,...d.pages],
-c=t.optimistic?this.outbox.operations:[],h=[...a.messages,...d.messages].map(A=>us(A,c)),p=Math.min(i,e.announced)>e.complete&&
-!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&Td(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),x=h.filter(
-A=>this.blocks.has(A.sender)).map(u),F={timeline:e.saved,messages:h,pending:y.map(A=>({...A})),loading:l.length>0||p,older:a.
+c=t.optimistic?this.outbox.operations:[],m=[...a.messages,...d.messages].map(A=>us(A,c)),p=Math.min(i,e.announced)>e.complete&&
+!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&Td(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),x=m.filter(
+A=>this.blocks.has(A.sender)).map(u),F={timeline:e.saved,messages:m,pending:y.map(A=>({...A})),loading:l.length>0||p,older:a.
 more,...i>0&&{newer:d.more},...x.length>0&&{blocked:x}};e.views.void=[...a.reactions,...d.reactions].reduce(O,e.views.void);
 let U=nm(e,d.void.reduce(O,a.void));U>0&&l.length===0&&this.#n(e)&&l.push({...t,...f(Math.max(r,U-ql),U)});let de=!!e.withheld.
 until&&this.ledger.isFeed(e.id);return[F,...l.filter(A=>!de&&!om(e,A))]}async#e(e,t,i){if(!(!t.last&&!t.around&&!t.tag)||
@@ -1389,21 +1390,21 @@ fresh:n,wished:o}=e.views,a=await this.#d(e,r,!!t);if(t&&(r.tagged=await this.in
 let d=t&&!n.tags.has(t)?[t]:[];return r.counting=a.length+d.length>0,ye(a.filter(l=>!zo(o.summaries,l)),d.filter(l=>!o.tags.
 has(l)))}async#d(e,t,i){let r=t.messages.map(u),n=i||r.length===0?r.map(R):[f(r[0],r.at(-1))],o=new Map;for(let l of n)for(let c of await this.
 index.readSummaries(e,l))o.set(c.seq,c);for(let l of this.outbox.operations){let c=l.timeline===e.id&&!l.reason&&!l.adrift&&
-H(l);if(!c)continue;let h=o.get(c.target)??ln(c.target);o.set(h.seq,h),(l.state!=="sent"||l.seqId>h.at)&&da(h,c)}let{fresh:a}=e.
-views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:h,reactions:p,following:y}=o.get(u(l))??ln(u(l));w(
-a.summaries,c)&&(h.count===0&&!e.threads||w(a.replies,c))||(d=O(d,R(c)));let F=l.revision?.redacted?[]:p,U=e.threads&&!e.
-left&&(Jt(e,c)??y);F.length+h.count===0&&!U||(t.summaries[c]={reactions:F,replies:await this.index.shownCount(e,ce(c),h)},
+H(l);if(!c)continue;let m=o.get(c.target)??ln(c.target);o.set(m.seq,m),(l.state!=="sent"||l.seqId>m.at)&&da(m,c)}let{fresh:a}=e.
+views,d=[];t.summaries={};for(let l of t.messages){let{seq:c,replies:m,reactions:p,following:y}=o.get(u(l))??ln(u(l));w(
+a.summaries,c)&&(m.count===0&&!e.threads||w(a.replies,c))||(d=O(d,R(c)));let F=l.revision?.redacted?[]:p,U=e.threads&&!e.
+left&&(Jt(e,c)??y);F.length+m.count===0&&!U||(t.summaries[c]={reactions:F,replies:await this.index.shownCount(e,ce(c),m)},
 U&&(t.summaries[c].following=!0))}return d}};function nm(s,e){let t=s.unsummed?.reduce(_,e)??e;return s.views.void=t.reduce(
 O,s.views.void),t.reduce(_,e).at(-1)?.last??0}function om(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
 e.forward;return s.views.pages.some(i=>zt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&zo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new dn(s),t=new Vr(s),i=new Pr(s,t),r=new fn(s),n=new gn(s,t,r),o=new Tn(s,t,r,n),a=new wn(s,r),d=new Wr(
-s,t,i,r),l=new tn(s,e),c=new en(s,r,l),h=new En(s,t),p=new In(s,l,h),y=new Ln(s,t,r,n,a,h),x=new An(s,e,t),F=new qn(s,e,
-t,r,a,h,x,p,y),U=new Cn(s,t,r,x,F),de=new nn(s,t),A=new rn(s,t),ee=new an(s,t,de),le=new on(s,t,h,y,F,U,A),qe=new _n(s,t,
-a,h,y,F),je=new cn(s,t,F),Fe=new hn(s,t,je),ze=new mn(s,e,t),st=new Qr(s,e,t,r),fe=new Yr(s,t,r,a,y,F,je),Ke=new Zr(s,t,
+s,t,i,r),l=new tn(s,e),c=new en(s,r,l),m=new En(s,t),p=new In(s,l,m),y=new Ln(s,t,r,n,a,m),x=new An(s,e,t),F=new qn(s,e,
+t,r,a,m,x,p,y),U=new Cn(s,t,r,x,F),de=new nn(s,t),A=new rn(s,t),ee=new an(s,t,de),le=new on(s,t,m,y,F,U,A),qe=new _n(s,t,
+a,m,y,F),je=new cn(s,t,F),Fe=new hn(s,t,je),ze=new mn(s,e,t),st=new Qr(s,e,t,r),fe=new Yr(s,t,r,a,y,F,je),Ke=new Zr(s,t,
 i,r,y,fe),ii=new Mn(s,t,r,Ke),Q=new jn(s,e,t,r,F),vt=new Fn(s,e,t,i,r),si=new Rn(s,t);return{ledger:s,link:t,outbox:r,audiences:n,
-sender:o,expiry:c,holes:h,resets:y,stream:F,subscriptions:ee,pulls:le,repair:qe,marks:je,reports:Fe,tagMarks:ze,cursors:fe,
+sender:o,expiry:c,holes:m,resets:y,stream:F,subscriptions:ee,pulls:le,repair:qe,marks:je,reports:Fe,tagMarks:ze,cursors:fe,
 dialogs:Ke,settings:ii,pages:Q,views:vt,blocks:i,threads:st,copies:d,space:si,catchUps:U,channels:de,allowances:A}}async function Fl(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function Ul(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
-confirmed)s.reports.takeConfirmation(m(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){
+confirmed)s.reports.takeConfirmation(h(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){
 let i=s.ledger.known(t.timeline);if(!i)return;e.head?s.stream.head(i,u(t)):e.caught_up?await s.stream.caughtUp(i,u(t)):await s.
 stream.raiseFloor(i,u(t))}else if(e.ended){let i=s.ledger.known(e.ended.metadata?.timeline);i&&s.subscriptions.ended(i,e.
 ended)}else if(e.receipt)await s.marks.takeReceipt(e);else if(e.receipts)for(let i of e.receipts.receipts??[])await s.marks.
@@ -1432,7 +1433,7 @@ allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announ
 i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(y,x)=>{!x||i.refused||i.left&&y!=="clear"||(a=
 !0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===T.NoDoubt;d("verify",!l);let c=Gd(s.ledger,
 i);d(s.subscriptions.opens(i)?"open":"subscribe",l&&!c&&!o&&s.subscriptions.lacks(i)),d("unsubscribe",(i.priority===k.Background||
-Hi(i))&&i.subscribed&&!r);let h=l&&(c||i.stale&&!$e(i)||!!i.joinedMillis);a||=h,d("count",h&&(!i.joinedMillis||s.link.hasWholeInbox())),
+Hi(i))&&i.subscribed&&!r);let m=l&&(c||i.stale&&!$e(i)||!!i.joinedMillis);a||=m,d("count",m&&(!i.joinedMillis||s.link.hasWholeInbox())),
 d("pull",!n&&!q(i)&&(i.announced>i.complete||Et(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
 reports.carriesRead(i)),a||=s.marks.holdsRead(i);let p=s.marks.clearsByUpdate(i);d("ack read",l&&!p&&$e(i)&&!s.reports.carriesRead(
 i)&&!s.marks.holdsRead(i)),d("hide",l&&!p&&!i.unackable&&!!i.hiding&&!i.cleared),a||=!!i.unsent,d("update",l&&!!i.unsent&&
@@ -1490,7 +1491,7 @@ ledger.setBack=e}mayHaveExpired(e){return this.#e.expiry.isDue(e)}tick(e){return
 e,t=>rc(t,!1))}welcomed(e){return this.connected(e)}hello(e){let t=this.#e.link.v2&&!this.#e.link.answered;return this.#o(
 e,i=>rc(i,!0),i=>{Ql(i),!t&&!i.copies.unsure&&i.sender.sendWithHello()})}flush(e,t){return this.#o(e,i=>i.reports.flush(
 t))}awaitsConfirmation(){return this.#e.reports.awaitsConfirmation()}disconnected(e){return this.#o(e,nc)}receive(e,...t){
-return this.#o(e,async i=>{if(i.link.up)for(let r of t)await(m(r.id)===0?Ul(i,r):Fl(i,r))})}async follow(e,t,i){Xe(t);let r=Object.
+return this.#o(e,async i=>{if(i.link.up)for(let r of t)await(h(r.id)===0?Ul(i,r):Fl(i,r))})}async follow(e,t,i){Xe(t);let r=Object.
 values(k).includes(i)&&t!==this.inbox;return v(r,"priority","must be 0 to 2, and not be given for the inbox"),this.#o(e,
 async n=>{let o=n.ledger.change(t)??await n.ledger.create(t,0);i===k.OnScreen&&o.priority!==i&&!n.ledger.isSynced(o)&&(o.
 stale=!0,o.unseen=!0),o.probed&&=o.priority>k.Background||n.ledger.isSynced(o),o.priority=i,o.refused=o.unfollowable=!1})}async load(e,t,{
@@ -1671,8 +1672,8 @@ ening",from:this.term.id,to:e,live:!0,offline:t?.offline})}#o(e){this.term.over.
 t=>t!==this.host.id),this.#n({is:"failed",from:this.term.id,error:e}))}#a(e,t,i){let r=this.#i,n=this.#l(e),o=this.term.
 id,a=p=>this.#n({is:"result",from:o,to:e,id:t,result:p}),d=p=>this.#n({is:"result",from:o,to:e,id:t,error:ot(p)});if("qu\
 ery"in i){let p=x=>this.#d(x,a),y=i.query.of==="status"?p:a;return void n.observations.set(t,r.observe(i.query,y,d))}let{
-command:l,args:c}=i;l==="setOnline"&&this.#n({is:"online",from:o,online:!!c[0]});let h=l==="watch"||l==="follow"||l==="f\
-ollowAgain";r.run(l,...h?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(ot(ke())))}#d(e,t){let i=async()=>{e.phase===
+command:l,args:c}=i;l==="setOnline"&&this.#n({is:"online",from:o,online:!!c[0]});let m=l==="watch"||l==="follow"||l==="f\
+ollowAgain";r.run(l,...m?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(ot(ke())))}#d(e,t){let i=async()=>{e.phase===
 "stopped"&&await this.#i.options.store.scan("","").catch(()=>{})};this.#s=this.#s.then(i).then(()=>t(e))}#l(e){let t=this.#e.
 get(e);if(t)return t;let i={observations:new Map};this.#e.set(e,i);let r=()=>{this.#e.delete(e),i.observations.forEach(n=>n()),
 this.#i.leave(e)};return this.#c(e,this.term.over,r).catch(()=>{}),i}#c(e,t,i){return navigator.locks.request(`${this.host.
@@ -1768,13 +1769,13 @@ throw Xn(s)}var Xn=s=>z(`the gateway's address has answered with status ${s.stat
 stop,r=s.body.getReader(),n=new TextDecoder;try{for(let o="";!i.aborted;){let{done:a,value:d}=await r.read();if(a)throw z(
 "the event stream has ended");e.heard=Date.now();let l=(o+n.decode(d,{stream:!0})).split(`
 
-`);o=l.pop();for(let c of l){let[,h,p]=/(?:^|\n)event: (\w+)\ndata: ([^\n]*)/.exec(c)??[];h&&!i.aborted&&t(h,JSON.parse(
+`);o=l.pop();for(let c of l){let[,m,p]=/(?:^|\n)event: (\w+)\ndata: ([^\n]*)/.exec(c)??[];m&&!i.aborted&&t(m,JSON.parse(
 p))}o.includes("data: ")&&!i.aborted&&e.tell({coming_bytes:_m})}}catch(o){if(!i.aborted)throw o}}var Om=256,js={},eo=class{constructor(e){this.line=e}#e=new Map;#t=0;#i;#s=!1;async open(e){let{line:t}=this;Yn(t);let i=pc(
 t),{signal:r}=i.stop;r.addEventListener("abort",()=>this.#a());let n=[{hello:t.hello}];for(let p=[...t.following.values()];p.
 length>0;)n.push({subscribe:{timelines:p.splice(0,Om)}});Object.keys(t.watch).length>0&&n.push({watch:t.watch});let[o,a]=await this.#r(
 "/v1/events",n.concat(e??[]),r);if(!o.ok)return{goodbye:await qs(o)};Zn(o,i,(p,y)=>{p==="stream"?this.#i=y.id:p==="frame"&&
-this.#o(y,i)}).catch(t.fail);let l=await a,c=l.at(e?-1:0),h=l.find(p=>p.problem)?.problem;if(h)throw z(`the stream could\
- not be resumed: ${h.title}: ${h.detail}`);return this.#s&&!e?.sync_dialogs&&t.tell({dialogs_changed:{}}),c}async reopen(e){
+this.#o(y,i)}).catch(t.fail);let l=await a,c=l.at(e?-1:0),m=l.find(p=>p.problem)?.problem;if(m)throw z(`the stream could\
+ not be resumed: ${m.title}: ${m.detail}`);return this.#s&&!e?.sync_dialogs&&t.tell({dialogs_changed:{}}),c}async reopen(e){
 let t=await this.open(e);return t.goodbye&&this.line.tell(t),t}async change(e){let{line:t}=this;gc(t,e);let i=await this.#n(
 e);return e.renew&&!i.problem&&(t.hello={...t.hello,token:e.renew}),i===js&&(i=await this.reopen(e.watch&&e),i.welcome&&
 !e.renew&&(i={done:{}})),i.done&&(t.watch=e.watch??t.watch),i.problem&&e.subscribe?.timelines?.forEach(r=>t.following.delete(
@@ -1862,14 +1863,14 @@ n=null)}s.selectedIndex=t}}},Ns=1,Mc=11,Oc=3,Sc=8;function Ut(){}function Nm(s){
 "id")||s.id}function Bm(s){return function(t,i,r){if(r||(r={}),typeof i=="string")if(t.nodeName==="#document"||t.nodeName===
 "HTML"){var n=i;i=ae.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=ae.createElement("html"),
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=jm(i);else i.nodeType===Mc&&(i=i.firstElementChild);var d=r.
-getNodeKey||Nm,l=r.onBeforeNodeAdded||Ut,c=r.onNodeAdded||Ut,h=r.onBeforeElUpdated||Ut,p=r.onElUpdated||Ut,y=r.onBeforeNodeDiscarded||
+getNodeKey||Nm,l=r.onBeforeNodeAdded||Ut,c=r.onNodeAdded||Ut,m=r.onBeforeElUpdated||Ut,p=r.onElUpdated||Ut,y=r.onBeforeNodeDiscarded||
 Ut,x=r.onNodeDiscarded||Ut,F=r.onBeforeElChildrenUpdated||Ut,U=r.skipFromChildren||Ut,de=r.addChild||function(S,P){return S.
 appendChild(P)},A=r.childrenOnly===!0,ee=Object.create(null),le=[];function qe(S){le.push(S)}function je(S,P){if(S.nodeType===
 Ns)for(var K=S.firstChild;K;){var E=void 0;P&&(E=d(K))?qe(E):(x(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
 y(S)!==!1&&(P&&P.removeChild(S),x(S),je(S,K))}function ze(S){if(S.nodeType===Ns||S.nodeType===Mc)for(var P=S.firstChild;P;){
 var K=d(P);K&&(ee[K]=P),ze(P),P=P.nextSibling}}ze(t);function st(S){c(S);for(var P=S.firstChild;P;){var K=P.nextSibling,
 E=d(P);if(E){var N=ee[E];N&&no(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
-var E=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=E}}function Ke(S,P,K){var E=d(P);if(E&&delete ee[E],!K){var N=h(S,P);if(N===
+var E=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=E}}function Ke(S,P,K){var E=d(P);if(E&&delete ee[E],!K){var N=m(S,P);if(N===
 !1||(N instanceof HTMLElement&&(S=N,ze(S)),s(S,P),p(S),F(S,P)===!1))return}S.nodeName!=="TEXTAREA"?ii(S,P):_c.TEXTAREA(S,
 P)}function ii(S,P){var K=U(S,P),E=P.firstChild,N=S.firstChild,ri,rt,ni,$s,wt;e:for(;E;){for($s=E.nextSibling,ri=d(E);!K&&
 N;){if(ni=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=$s,N=ni;continue e}rt=d(N);var Vs=N.nodeType,kt=void 0;if(Vs===
@@ -1978,13 +1979,13 @@ seq}/${i}`],limit:20}});return[...new Set(r?.messages?.map(o=>$(o.sender)))].joi
 miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:r=>Ws(i,()=>r().then(()=>t.close()))}}function qc(s){
 let{form:e,run:t}=yt("picker",async()=>{});re(g(e,".emojis"),Lc.map(i=>b("button",{type:"button","data-emoji":i},i))),Le(
 e,({emoji:i})=>i&&t(()=>s(i))),g(e,"button").focus()}var jc=s=>s.split(/[\s,]+/).filter(Boolean);async function Fc(s,e){
-let{backend:t,conversations:i,blocks:r}=s,{form:n,run:o}=yt("create",async c=>{let h={title:c("title"),members:jc(c("mem\
+let{backend:t,conversations:i,blocks:r}=s,{form:n,run:o}=yt("create",async c=>{let m={title:c("title"),members:jc(c("mem\
 bers")),open:!!c("open"),hide_history:!!c("hide")},p=i.find(x=>x.timeline.attributes?.["tidemark.import.source"]&&!x.isGroup&&
-x.writable&&x.title===h.members.join(" ")),y=!h.title&&!h.open&&!h.hide_history;e(y&&p?p.id:await t.create(h))});Le(n,({
+x.writable&&x.title===m.members.join(" ")),y=!m.title&&!m.open&&!m.hide_history;e(y&&p?p.id:await t.create(m))});Le(n,({
 join:c})=>c&&o(()=>t.join(c).then(e))),Le(n,({block:c})=>c&&o(()=>s.toggleBlock(c))),g(n,".blocks").hidden=r.length===0,
 re(g(n,".blocks ul"),r.map(c=>b("li",{},b("span",{},$(c)),Nc(s,c))));let a=new Set(i.filter(c=>!c.timeline.left).map(c=>c.
-id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id:c,title:h})=>b("li",{},b("span",{},h),b(
-"button",{type:"button",class:"plain","data-join":c,"aria-label":"Join "+h},"Join")));re(g(n,".people"),l),g(n,".directo\
+id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id:c,title:m})=>b("li",{},b("span",{},m),b(
+"button",{type:"button",class:"plain","data-join":c,"aria-label":"Join "+m},"Join")));re(g(n,".people"),l),g(n,".directo\
 ry").hidden=l.length===0}async function Uc(s){let{account:e,id:t}=s,{form:i,run:r}=yt("members",o=>e.backend.add(t,jc(o(
 "members"))));g(i,".leave").onclick=()=>r(()=>e.leave(t)),Le(i,({remove:o})=>o&&r(()=>e.backend.remove(t,o))),Le(i,({block:o})=>o&&
 r(()=>e.toggleBlock(o)));let n=()=>re(g(i,".people"),s.members.map(o=>zm(s,o)));n(),await s.readMembers(),n()}function zm({
@@ -2043,17 +2044,17 @@ he conversations\u2026";G(g(this.root,".note"),t?o:r.length?"":a)}#n(e){let t={"
 this.#i)};return b("button",t,e,Yc(this.account.conversations.filter(Ga[e])))}#r(e){let{pendingNewest:t,newest:i,newestBlocked:r}=e.
 timeline,n=t??i,o=!t&&r&&e.isGroup,a=n&&Ki(n)?{...co(n),...o&&Ea}:void 0,d=a?.sender===this.account.user?"You: ":e.isGroup?
 `${a?.sender}: `:"",l=e.lifetime?"No messages":"No messages yet",c=e.timeline.left?"You are no longer a member":a?d+Qi(a):
-l,{failed:h}=e.timeline,p=e.id===this.account.openId&&"true";return b("li",{"data-key":e.id},b("button",{class:"row","da\
+l,{failed:m}=e.timeline,p=e.id===this.account.openId&&"true";return b("li",{"data-key":e.id},b("button",{class:"row","da\
 ta-conversation":e.id,"aria-current":p},...this.#o(e,a),b("span",{class:"flags"},e.lifetime>0&&Nt("timed"),e.timeline.muted&&
-Nt("muted"),e.timeline.pinned&&Nt("pinned")),b("span",{class:"last"},b("span",{class:gt({preview:!0,unsent:h})},h?"Not s\
+Nt("muted"),e.timeline.pinned&&Nt("pinned")),b("span",{class:"last"},b("span",{class:gt({preview:!0,unsent:m})},m?"Not s\
 ent: open to decide":c),!!e.timeline.unreadMentions&&b("span",{class:"at",role:"img","aria-label":"mentions you"},"@"),Yc(
 [e]))),...Ym(e))}#o(e,t){let i=!e.isGroup&&!!this.account.live.online.get(e.title),r=b("span",{class:gt({avatar:!0,group:e.
 isGroup,online:i}),"aria-hidden":"true"},[...e.title][0].toUpperCase());return[ao(e.title,r),b("strong",{},e.title),i&&b(
 "span",{class:"unseen"},"online"),t&&b("time",{},Dc(t.time))]}async#a(e,t){let i=new RegExp(t.replace(/[\\^$.*+?()[\]{}|]/g,
-"\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).filter(h=>h.type==="t\
-ext"||h.revision?.redacted).map(co),l=d.filter(h=>!h.recalled&&i.test(h.text)),c=new Set([...l,...d.filter(h=>h.recalled)].
-map(h=>h.seq));return[...l.map(h=>({c:a,...h,excerpt:Xm(h.text,i)})),...this.#t.hits(a.id).filter(h=>!c.has(h.seq)).map(
-h=>({c:a,...h}))]})),n=new Set(this.account.blocks.map(a=>$(a)));return r.flat().filter(({c:a,seq:d,sender:l})=>!a.isGone(
+"\\$&"),"iu"),r=await Promise.all(e.map(async a=>{let d=(await this.account.device.messages(a.id)).filter(m=>m.type==="t\
+ext"||m.revision?.redacted).map(co),l=d.filter(m=>!m.recalled&&i.test(m.text)),c=new Set([...l,...d.filter(m=>m.recalled)].
+map(m=>m.seq));return[...l.map(m=>({c:a,...m,excerpt:Xm(m.text,i)})),...this.#t.hits(a.id).filter(m=>!c.has(m.seq)).map(
+m=>({c:a,...m}))]})),n=new Set(this.account.blocks.map(a=>$(a)));return r.flat().filter(({c:a,seq:d,sender:l})=>!a.isGone(
 d)&&!(a.isGroup&&n.has(l))).sort((a,d)=>+d.time-+a.time).map(a=>b("li",{"data-key":`${a.c.id} ${a.seq}`},b("button",{class:"\
 row found","data-conversation":a.c.id,"data-seq":a.seq},...this.#o(a.c,a),b("span",{class:"preview"},`${a.sender}: `,...a.
 excerpt))))}};function Ym({id:s,timeline:e}){return(e.unreadThreads??[]).slice(0,3).map(({root:t,unread:i,unreadMentions:r})=>b(
@@ -2092,7 +2093,7 @@ return[this.account.openId,this.account.current?.replies?.root??0]}get#o(){retur
 let{about:e}=this.#o;return this.lines().find(t=>t.id===e?.id)}reply({id:e,seq:t,sender:i}){let r={id:e,seq:t,sender:i,edit:!1};
 this.#o.about?.edit?this.#c({text:"",about:r}):this.#l({...this.#o,about:r})}edit({id:e,seq:t,sender:i,text:r,tags:n,pending:o,
 target:a}){if(this.#o.about?.edit&&this.#o.about.id===e)return;let d=za(r,this.account.current),l={text:r,copied:!0,tags:n.
-filter(h=>!d.includes(h))};if(!a)return this.#c({...l,about:{id:e,seq:t,sender:i,edit:!0}});let c=Ft(o).cause==="gone"?void 0:
+filter(m=>!d.includes(m))};if(!a)return this.#c({...l,about:{id:e,seq:t,sender:i,edit:!0}});let c=Ft(o).cause==="gone"?void 0:
 {id:e,seq:a,sender:i,edit:!0};this.#c({...l,about:c,copied:!1,supersedes:e})}focus(){this.#t.focus()}render(){let{current:e,
 drafts:t,outbox:i}=this.account;for(let d of t.sending)i.some(l=>l.id===d.submission.id)&&t.drop(d);this.#d();let{text:r,
 about:n,refusal:o=""}=this.#o;this.#t.value!==r&&(this.#t.value=r),this.#e.hidden=!e?.writable&&!r,this.#t.placeholder=e?.
@@ -2103,13 +2104,13 @@ t}),this.#d())}#l(e){this.account.drafts.replace(this.#r,e),this.render(),this.f
 e),this.render()}#h(){let{about:e,text:t,supersedes:i}=this.#o;this.#l({text:e?.edit||i?"":t})}#u(){let{device:e,drafts:t,
 current:i}=this.account,[r,n]=[this.#r,this.#o],{about:o}=n,a=n.text.trim();if(!a||!i)return;let d=n.tags??(i.replies?[ce(
 i.replies.root)]:[]),l=[...new Set([...d,...za(a,i)])],c=sf(i,a,l,o?.edit?this.#a:void 0);if(c)return this.#l({...n,refusal:c});
-let h=this.#a?.seq||o?.seq,p=o?.edit?{kind:"edit",...h?{target:h}:{targetId:o.id}}:{kind:"append",type:"text",attributes:o&&
+let m=this.#a?.seq||o?.seq,p=o?.edit?{kind:"edit",...m?{target:m}:{targetId:o.id}}:{kind:"append",type:"text",attributes:o&&
 Jc(o)},y=e.prepare({...p,timeline:i.id,payload:a,tags:l}),x={place:r,draft:n,submission:y,at:performance.timeOrigin+performance.
 now()};t.keep(x),this.#l({text:""}),o?.edit||this.onSend(),this.#f(x)}async#f(e){let{device:t,drafts:i,questions:r,changed:n}=this.
 account,{place:o,draft:a,submission:d}=e;try{let l=await t.submit(d);d.kind==="append"&&a.text.trim().startsWith("/bot ")&&
 r.add(l),a.supersedes&&t.discard(d.timeline,a.supersedes)}catch(l){if(l.reason==="CLOSED"||!i.keeps(e))return;let{cause:c,
-text:h}=Ft(l),p={text:a.text,refusal:"That message cannot be edited. You can send this as a new one."};i.push(o,d.kind===
-"edit"&&c!=="storage"?p:{...a,refusal:h}),n()}i.drop(e)}};function sf(s,e,t,i){let r=[...e].length-su;return s.writable?
+text:m}=Ft(l),p={text:a.text,refusal:"That message cannot be edited. You can send this as a new one."};i.push(o,d.kind===
+"edit"&&c!=="storage"?p:{...a,refusal:m}),n()}i.drop(e)}};function sf(s,e,t,i){let r=[...e].length-su;return s.writable?
 r>0?`A message can have ${su} characters. Shorten this one by ${r}.`:t.length>ef?"That is too many mentions for one mess\
 age.":t.includes(_t)&&!i?.tags.includes(_t)&&!s.mayMentionAll?"Only moderators can mention @all here.":"":"You cannot wr\
 ite in this conversation."}var rf=/\b(https?:\/\/[^\s<>"\p{C}]+)/iu;function Ka(s){return s.split(rf).flatMap((e,t)=>{if(t%2===0)return[e];let i=nf(
@@ -2125,7 +2126,7 @@ id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&H(t
 "Take back":"React"} ${i.key}`}:[]})}var ou={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function au(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.
 window?.tagged?.count??0,e.filter(c=>c.root).length),o=[...e,...bt(r?s.window:s.withReplies,s.account.user),...s.quotes.
-lines],a=Gs(s,e),d=e.flatMap((c,h)=>{let[p,y]=[e[h-1],e[h+1]],x=ja(c.time),F=!p||ja(p.time)!==x,U=F&&b("li",{class:"day"},
+lines],a=Gs(s,e),d=e.flatMap((c,m)=>{let[p,y]=[e[m-1],e[m+1]],x=ja(c.time),F=!p||ja(p.time)!==x,U=F&&b("li",{class:"day"},
 x);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||wo(p)!==wo(c),{pending:A,recalled:ee}=c,
 le=i(c),qe=!y||!i(y)||!y.seq,je=A?.state==="queued"||A?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
 own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:A?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
@@ -2142,8 +2143,8 @@ ton",a,"In a thread"):n>0&&b("button",a,du(n),o>0&&b("span",{class:"badge"},` ${
 ail"},...Ka(s));function df({target:s},e,t){let i=e&&{"data-quoted":e.seq,tabindex:!t&&-1};return b(i?"button":"span",{class:"\
 quote",...i},s?"Instead of ":b("span",{class:"unseen"},"In reply to "),e?`${e.sender}: ${Qi(e)}`:"an earlier message")}function lf(s,e,t){
 let i=e.sender===s.account.user,r={"data-id":e.id,tabindex:!t&&-1},n=c=>b("button",{...r,"data-do":c},c);if(!e.seq)return!e.
-pending?.reason&&b("div",{class:"actions"},n("Edit"),n("Discard"));if(!s.mayReact)return!1;let o=[...Fa].map(([c,h])=>b(
-"button",{...r,class:"emoji","data-do":"React","data-emoji":c,"aria-label":h},c)),a=b("button",{...r,class:"emoji","data\
+pending?.reason&&b("div",{class:"actions"},n("Edit"),n("Discard"));if(!s.mayReact)return!1;let o=[...Fa].map(([c,m])=>b(
+"button",{...r,class:"emoji","data-do":"React","data-emoji":c,"aria-label":m},c)),a=b("button",{...r,class:"emoji","data\
 -do":"Pick","aria-label":"More reactions"},"+"),d=!s.replies&&!e.root,l=[n("Reply"),d&&n("Thread"),i&&n("Edit"),i?n("Rec\
 all"):s.moderates&&n("Remove")];return b("div",{class:"actions"},...s.writable?l:[],...o,a)}function cf(s,e,t){let i=e.summary?.
 reactions??[];return i.length>0&&b("div",{class:"reactions"},...i.map(({key:r,count:n,own:o})=>b("button",{"data-do":"Re\
@@ -2158,7 +2159,7 @@ receipt"},b("summary",{"data-readers":e},`Read by ${t[e]}`),s.account.live.reade
 `Read by ${r.length} of ${s.account.live.addressed(s.others,e).length}`);return b("details",{class:"receipt"},o,r.join("\
 , "))}function lu(s,e,t){let{device:i}=s.account,r=s.window?.timeline;if(!r||r.left||document.hidden||(e&&s.replies?.markRead(),
 s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMentions:d,nextMention:l=0}=r.mainLine??r,c=0;
-e&&(c=s.replies?mf(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let h=r.stale&&s.account.status?.phase==="online";c>o&&!h&&i.markMainRead(
+e&&(c=s.replies?mf(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
 n,c)}function mf({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
 let n=s.messages.find(o=>u(o)>i&&!o.silent&&C(o.sender)!==t.principal&&L(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
 at(-1)):s.timeline.complete}var Mo=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
@@ -2249,10 +2250,10 @@ setItem(this.seat.device,e),this.#e?.thread.open(e,0),this.element.scrollIntoVie
 removeItem(this.seat.device),this.#t.clear(),this.#e?.account.device.close()}#r(e){return g(this.element,e)}async#o(e){let{
 user:t,device:i}=this.seat;this.seat.credentials||(this.seat.credentials=await so(t,i),Ji(this.seat));let{principal:r,session:n}=this.
 seat.credentials,o=new Us(n);this.#s=Ba(i);let a=await xa({user:r,device:i,token:o.token,appVersion:"chat",maxBehind:1e3,
-withoutPushes:!0,dial:e,offline:this.#s,onEvent:h=>this.#d(h)}),d=new po(r,a,o,this.#t,this.changed),l=new Po(this.#r(".\
-thread"),d),c=new xo(this.#r(".side"),d,(...h)=>l.open(...h));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=
-()=>Fc(d,h=>l.open(h,0)),this.#r(".members").onclick=()=>Uc(d.current),this.#r(".back").onclick=()=>{let h=d.openId;d.open(
-""),this.#l(),c.focus(h)},d.open(sessionStorage.getItem(i)??""),this.#a(new yo(i,o)),this.followSwitch()}async#a(e){if(this.#i=
+withoutPushes:!0,dial:e,offline:this.#s,onEvent:m=>this.#d(m)}),d=new po(r,a,o,this.#t,this.changed),l=new Po(this.#r(".\
+thread"),d),c=new xo(this.#r(".side"),d,(...m)=>l.open(...m));this.#e={account:d,sidebar:c,thread:l},this.#r(".new").onclick=
+()=>Fc(d,m=>l.open(m,0)),this.#r(".members").onclick=()=>Uc(d.current),this.#r(".back").onclick=()=>{let m=d.openId;d.open(
+""),this.#l(),c.focus(m)},d.open(sessionStorage.getItem(i)??""),this.#a(new yo(i,o)),this.followSwitch()}async#a(e){if(this.#i=
 e,!await e.arePossible().catch(()=>!1))return;let[t,i]=[this.#r(".notify"),this.#r(".trouble")],r=n=>G(i,Bs(n));t.hidden=
 !1,t.onclick=()=>{G(i,""),(e.on?e.turnOff():e.turnOn()).catch(r)},await e.renew().catch(r)}#d(e){let t=this.#e?.account;
 if(t?.take(e),e.kind==="history_changed"&&G(this.#r(".trouble"),"The cluster was restored or replaced. This device now f\

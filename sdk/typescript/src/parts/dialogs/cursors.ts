@@ -68,7 +68,14 @@ export class Cursors {
     if (this.ledger.account.missed && hasContent(t) && !this.ledger.isFeed(t.id)) mayMissRecalls(t, last);
     if (t.joinedMillis && this.link.hasWholeInbox()) await this.stream.placeJoined(t, joinedAfter(t, c));
     if (t.fromNow && this.ledger.withContent().length === 0) t.beforeContent = last;
-    if (frozen(t)) return;
+    if (frozen(t)) {
+      // No sync repeats these marks, and the messages that follow the verify may come before the next count.
+      if (t.doubt === Doubt.Suspected && last >= had && !t.joinedMillis && !this.ledger.isFeed(t.id)) {
+        t.stale = true;
+        await this.#takeMarks(t, c);
+      }
+      return;
+    }
     if (this.ledger.isFeed(t.id)) {
       await this.stream.raiseFloor(t, num(c.first_seq_id));
       if (isFarBehind(this.ledger, t, last) || this.link.live) {
@@ -98,6 +105,14 @@ export class Cursors {
     const behind = read < t.read || !!t.rewound || !!t.cleared;
     t.stale = t.overtaken || last < t.complete || (behind && !t.unackable);
     t.stale ||= t.unseen && this.#previews > 0;
+    await this.#takeMarks(t, c);
+  }
+
+  /** Takes the marks of a cursor, and then its counts. Those of a stale timeline are an estimate. */
+  async #takeMarks(t: Tracked, c: Cursor): Promise<void> {
+    const last = num(c.last_seq_id);
+    const read = num(c.read_seq_id);
+    const floor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
     await this.marks.takeMarks(t, read, floor);
     // A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
     const unread = Math.max(0, num(c.unread) - (t.threads?.unread ?? 0));
