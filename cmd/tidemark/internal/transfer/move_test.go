@@ -14,6 +14,7 @@ import (
 	"tidemark/client"
 	"tidemark/cmd/tidemark/internal/transfer"
 	"tidemark/internal/exchange/staging"
+	"tidemark/testbed/bubble"
 	"tidemark/testbed/depth"
 )
 
@@ -201,7 +202,10 @@ func TestMovedHistoryIsNotUnread(t *testing.T) {
 
 func TestMoveOfALargeChannel(t *testing.T) {
 	depth.Only(t)
-	t.Parallel()
+	bubble.Run(t, testMoveOfALargeChannel)
+}
+
+func testMoveOfALargeChannel(t *testing.T) {
 	ctx, c := connect(t)
 	var members []staging.Entry
 	for i := range tidemark.MaxRecipients + 1 {
