@@ -351,12 +351,12 @@ func TestModel(t *testing.T) {
 
 // These seeds have a removal before the inbox's first subscription, a receipt that is older than a MarkUnread, a
 // conversation with collapsed threads that is deleted and created again, and a rejoin that the inbox skips. The
-// next six have a backlog beside timers that are due only on the device, or beside an unsent mark. The next one
-// reconnects between the verify and the count that follow a restore. Two have a backlog beside an unsent Clear with
+// next six have a backlog beside timers that are due only on the device, or beside an unsent mark. The next two
+// reconnect between the verify and the count that follow a restore. Two have a backlog beside an unsent Clear with
 // collapsed threads, and the last two get a dialog while its timeline is doubted.
 func TestRareScripts(t *testing.T) {
 	for _, seed := range []int{
-		1740, 3071, 1000273, 174, 427, 2620, 2140, 2602, 2860, 3304, 4439,
+		1740, 3071, 1000273, 174, 427, 2620, 2140, 2602, 2860, 3304, 4439, 7555,
 		5434, 7279, 6259, 6283,
 	} {
 		if _, broken := randomScript(seed, false); broken != "" {

@@ -125,6 +125,7 @@ func (w *world) noteBeginning() {
 		version, restored := w.restored[id]
 		switch t := w.ledger.Timelines[id]; {
 		case restored && version == l.cursors[me].version: // its dialog came during the doubt, and no sync repeats it
+			delete(w.backlogs, id)
 		case t != nil && t.Threads.Partial: // a wrong clock may have taken replies from the count
 		case t != nil && t.Stale && t.HasUnsentMarks(): // nobody can count until the cluster has those
 		case dialogs[id] != nil || l.removed && t != nil && t.Dialog.Exists:
