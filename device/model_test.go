@@ -320,6 +320,9 @@ func TestModel(t *testing.T) {
 		var wait func()
 		other, wait = startReplay(t, command)
 		defer wait()
+		// This rare script has a main line with mentions, of which the first is not known.
+		w, _ := randomScript(8761, true)
+		_, _ = other.Write(append(record.Encode(w.script), '\n')) // wait reports a difference
 	}
 	seen, failures := map[string]int{}, 0
 	for seed := *firstSeed; seed < *firstSeed+scriptCount() && failures < 5; seed++ {

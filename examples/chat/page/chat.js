@@ -545,7 +545,7 @@ e.maybe=!0,this.outbox.end(e,jd(e)?me:e.reason)}this.blocks.dropFound(me);for(le
 sort((t,i)=>W(t.id,i.id)))e.found&&Lr(this.ledger,e,e.found,me)}};function Ni(s,e){return be(e)&&!e.revision?.redacted&&!e.source?.gone&&C(e.sender)!==s.config.user}function Bi(s,e){return qo(
 e,s.config.user)&&!s.blocked.has(C(e.sender))}var It={unread:0,unreadMentions:void 0,nextMention:void 0},Hr={unread:0,unreadMentions:0,
 latest:[],partial:!1};function De(s,e){s.mainLine?s.mainLine=B(e):Object.assign(s,e)}function Gr(s,e,t,i,r=e.read){u(i)<=
-r||!Ni(s,i)||ct(e,i)||(t.unread++,Bi(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention??=u(i)))}function Yu(s,e,{
+r||!Ni(s,i)||ct(e,i)||(t.unread++,Bi(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention||=u(i)))}function Yu(s,e,{
 revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||qo({attributes:i},s.config.user))}function Fd(s,e,t){let i=u(
 t);if(i===e.counted&&e.stale&&(e.uncounted=!0),!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||t.revises?.redacted||
 Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Gr(s,e,e.mainLine??e,t),e.counted=i}}async function Ud(s,e,t,i,r){
@@ -612,7 +612,7 @@ this.ledger,e,e.counted);e.mainLine=i={...i,nextMention:p?.nextMention||c.nextMe
 r,l,Si(e,ce(c.root))));m?.unread&&Jt(e,c.root)!==!1&&n.push(m)}let o=l=>{let c=r<(t.latest.at(-1)?.last??0)?t[l]-Jr(t.latest,
 l):0;return Math.max(0,Jr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.unreadReplies=a||void 0,e.unread=i.unread+
 a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(m=>m.unreadMentions).
-map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention??l)}JSON.
+map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention||l)}JSON.
 stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.last)return;let r=f(Math.max(
 i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Se(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
 index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Ni(this.ledger,l)),d=a.filter(l=>Bi(

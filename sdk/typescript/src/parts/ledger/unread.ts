@@ -40,7 +40,7 @@ function add(ledger: Ledger, t: Tracked, to: Tally, m: Message, read = t.read): 
   to.unread++;
   if (!countsAsMention(ledger, m)) return;
   to.unreadMentions = (to.unreadMentions ?? 0) + 1;
-  to.nextMention ??= seqOf(m);
+  to.nextMention ||= seqOf(m);
 }
 
 /** Reports whether an entry revises a message that was an unread mention, or is one now. */

@@ -103,7 +103,7 @@ export class Threads {
       // A thread that the device lacks may have an older one, which the next count tells.
       const first = Math.min(...shown.filter((th) => th.unreadMentions).map((th) => th.nextMention), t.announced);
       const exact = mentioning === threads.unreadMentions && threads.nextMention;
-      t.nextMention = exact || Math.min(first, mainLine.nextMention ?? first);
+      t.nextMention = exact || Math.min(first, mainLine.nextMention || first);
     }
     if (JSON.stringify(shown) !== JSON.stringify(t.unreadThreads)) t.unreadThreads = shown;
   }
