@@ -117,6 +117,9 @@ func (f *feeder) judge(ctx context.Context, id tidemark.TimelineID) error {
 	if len(f.overlaps) == 0 || f.past.salvaging || f.overlapOf(id).judgedBy == f.past {
 		return nil
 	}
+	if err := f.past.lookAt(ctx, id); err != nil {
+		return err
+	}
 	o := f.overlapOf(id)
 	o.unanswered.Wait()
 	o.judgedBy = f.past
