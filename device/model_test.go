@@ -296,7 +296,7 @@ func randomScript(seed int, recording bool) (w *world, broken violation) {
 }
 
 // startReplay returns where scripts go, and what waits for the other implementation's verdict.
-func startReplay(t *testing.T, command string) (io.Writer, func()) {
+func startReplay(t *testing.T, command string, scripts int) (io.Writer, func()) {
 	cmd := exec.Command("sh", "-c", command)
 	var said strings.Builder
 	cmd.Stdout, cmd.Stderr = &said, &said
@@ -305,7 +305,7 @@ func startReplay(t *testing.T, command string) (io.Writer, func()) {
 	return in, func() {
 		in.Close()
 		err := cmd.Wait()
-		if err != nil || !strings.Contains(said.String(), fmt.Sprint(scriptCount(), " scripts agree")) {
+		if err != nil || !strings.Contains(said.String(), fmt.Sprint(scripts, " scripts agree")) {
 			t.Errorf("%s: %v", command, err)
 		}
 		t.Log(said.String())
@@ -318,7 +318,7 @@ func TestModel(t *testing.T) {
 	other, command := io.Discard, os.Getenv(replayVariable)
 	if command != "" {
 		var wait func()
-		other, wait = startReplay(t, command)
+		other, wait = startReplay(t, command, scriptCount()+1)
 		defer wait()
 		// This rare script has a main line with mentions, of which the first is not known.
 		w, _ := randomScript(8761, true)

@@ -362,7 +362,7 @@ var recallStories = map[string]func(*world){
 	},
 }
 
-// recallBeforePreview recalls the last message while its preview is under way, and then removes the user. The entry 7
+// recallBeforePreview recalls the last message while its preview is in flight, and then removes the user. The entry 7
 // needs a pull, because its digest does not fit that of the inbox.
 func (w *world) recallBeforePreview(last uint64) {
 	deliverAll := func() {

@@ -34,7 +34,7 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 	if t.Frozen() {
 		// No sync repeats these marks, and the messages that follow the verify may come before the next count.
 		if t.Doubt == record.Suspected && last >= had && t.JoinedMillis == 0 && !ds.ledger.IsFeed(t.ID) {
-			t.Stale = true
+			t.Stale, t.NextFloor = true, floor
 			ds.takeMarks(t, c)
 		}
 		return
@@ -70,7 +70,11 @@ func (ds *Dialogs) takeCursor(t *ledger.Timeline, c *pb.Cursor, had uint64) {
 // takeMarks takes the marks of a cursor, and then its counts. Those of a Stale timeline are an estimate.
 func (ds *Dialogs) takeMarks(t *ledger.Timeline, c *pb.Cursor) {
 	floor := max(c.GetFirstSeqId(), c.GetFloorSeqId())
-	if ds.marks.Take(t, c.GetReadSeqId(), floor); t.Stale {
+	raised := floor
+	if t.Frozen() {
+		raised = 0
+	}
+	if ds.marks.Take(t, c.GetReadSeqId(), raised); t.Stale {
 		ds.ledger.Estimate(t, mainLineOf(t, c), max(c.GetReadSeqId()+1, floor), c.GetLastSeqId())
 		return
 	}

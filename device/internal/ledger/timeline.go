@@ -14,6 +14,8 @@ type Timeline struct {
 	Uncounted bool
 	// Overtaken says that the cluster's read mark or the floor has risen since it was last asked for the count.
 	Overtaken bool
+	// NextFloor is the floor of a dialog that came during a doubt. It would remove what the verify has to compare.
+	NextFloor uint64
 	// Unseen says that the next count is asked for with a preview. Previewed is the last SeqId at the last one.
 	Unseen    bool
 	Previewed uint64

@@ -117,8 +117,11 @@ func (r *Repairer) verified(t *ledger.Timeline, answer *pb.VerifyResponse, absen
 	case answer == nil:
 		r.stream.RaiseFloor(t, t.Complete+2)
 	default:
-		r.compare(t, answer, had)
+		if r.compare(t, answer, had); t.Doubt == record.Suspected {
+			r.stream.RaiseFloor(t, t.NextFloor)
+		}
 	}
+	t.NextFloor = 0
 	if t.Doubt == record.Restored {
 		r.ledger.Drop(t, record.Span(t.Complete+1, record.Everything.Last)) // no digest vouches for a page ahead
 		r.outbox.RewindTags(t, answer.GetEqualToSeqId())

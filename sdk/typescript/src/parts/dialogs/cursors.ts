@@ -72,6 +72,7 @@ export class Cursors {
       // No sync repeats these marks, and the messages that follow the verify may come before the next count.
       if (t.doubt === Doubt.Suspected && last >= had && !t.joinedMillis && !this.ledger.isFeed(t.id)) {
         t.stale = true;
+        t.nextFloor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
         await this.#takeMarks(t, c);
       }
       return;
@@ -113,7 +114,7 @@ export class Cursors {
     const last = num(c.last_seq_id);
     const read = num(c.read_seq_id);
     const floor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
-    await this.marks.takeMarks(t, read, floor);
+    await this.marks.takeMarks(t, read, frozen(t) ? 0 : floor);
     // A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
     const unread = Math.max(0, num(c.unread) - (t.threads?.unread ?? 0));
     const unreadMentions = Math.max(0, num(c.unread_mentions) - (t.threads?.unreadMentions ?? 0)) || undefined;

@@ -13,6 +13,8 @@ export interface Tracked extends Viewed, Access {
   uncounted: boolean;
   /** The cluster's read mark or the floor has risen since the cluster was last asked for the count. */
   overtaken: boolean;
+  /** The floor of a dialog that came during a doubt. It would remove what the verify has to compare. */
+  nextFloor?: number;
   /** The next count is asked for with a preview. previewed is the last SeqId at the last one. */
   unseen: boolean;
   previewed: number;
@@ -104,7 +106,7 @@ export function track(t: Timeline, saved?: Timeline): Tracked {
   return Object.assign(newTimeline(t.id), t, {
     saved, wanted: [], uncounted: false, overtaken: false, unseen: false, previewed: 0, turn: 0, returned: false,
     ...noAccess, expiryDue: 0, copiesFrom: 0, withheld: { last: 0, millis: 0 }, views: noViews(),
-    brought: 0, untold: [],
+    brought: 0, untold: [], nextFloor: undefined,
   });
 }
 
