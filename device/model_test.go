@@ -356,11 +356,11 @@ func TestModel(t *testing.T) {
 // conversation with collapsed threads that is deleted and created again, and a rejoin that the inbox skips. The
 // next six have a backlog beside timers that are due only on the device, or beside an unsent mark. The next two
 // reconnect between the verify and the count that follow a restore. Two have a backlog beside an unsent Clear with
-// collapsed threads, and the last two get a dialog while its timeline is doubted.
+// collapsed threads, and two get a dialog while its timeline is doubted. The last one rejoins with more history.
 func TestRareScripts(t *testing.T) {
 	for _, seed := range []int{
 		1740, 3071, 1000273, 174, 427, 2620, 2140, 2602, 2860, 3304, 4439, 7555,
-		5434, 7279, 6259, 6283,
+		5434, 7279, 6259, 6283, 8822,
 	} {
 		if _, broken := randomScript(seed, false); broken != "" {
 			t.Errorf("seed %d: %s", seed, broken)

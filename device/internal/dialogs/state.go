@@ -119,6 +119,10 @@ func (ds *Dialogs) Review() {
 			t.SetTally(record.Tally{})
 		default:
 			t.Overtaken = true // the device may have heard of later marks
+			// If the dialog allows no estimate, the part of the backlog that came with the join must not count either.
+			if t.JoinedMillis == 0 && !t.Frozen() && d.GetLastSeqId() > max(t.Counted, t.Complete) {
+				t.SetTally(record.Tally{})
+			}
 			ds.takeDialog(d)
 			if t.JoinedMillis == 0 {
 				delete(ds.link.Ahead, id)

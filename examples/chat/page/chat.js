@@ -1,5 +1,5 @@
 var M=class extends Error{constructor(t,i,r){super(i,r);this.reason=t;this.name="DeviceError"}},nt=class extends M{constructor(e="\
-the user is signed out"){super("SIGNED_OUT",e)}};function Y(s,e){return s instanceof M?s:new M(e,String(s),{cause:s})}var ke=()=>new M(
+the user is signed out"){super("SIGNED_OUT",e)}};function Y(s,e){return s instanceof M?s:new M(e,String(s),{cause:s})}var xe=()=>new M(
 "CLOSED","the device is closed"),z=(s="the device is not connected")=>new M("OFFLINE",s);function ot(s){let{reason:e,message:t}=Y(
 s,"STORE");return{reason:e,message:t}}var zs=(s={})=>new M(s.title??"",`${s.title}: ${s.detail}`,{cause:s});function xt(s){
 throw s}function Xi(s,e=xt){try{return s()}catch(t){return e(Y(t,"INVALID_ARGUMENT")),()=>{}}}var Ks={};function pe(s,e,t){if(s)return s;let i=globalThis.isSecureContext===!1?"This page is not in a secure context (https). ":
@@ -11,25 +11,25 @@ to setCryptography"),crypto.getRandomValues(new Uint8Array(s)))}function oi(){le
 if(Ks.sha256)return Za(await Ks.sha256(s),32,"sha256");let e=globalThis.process?.getBuiltinModule?.("node:crypto");if(e?.
 hash)return e.hash("sha256",s,"buffer");let t=pe(globalThis.crypto?.subtle,"crypto.subtle","pass sha256 to setCryptograp\
 hy");return new Uint8Array(await t.digest("SHA-256",s))}async function ed(){for(let s of["TextEncoder","atob","btoa"])pe(
-globalThis[s],s,"add a polyfill");Js(1),await ai(new Uint8Array(1))}var vu,td,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function xe(s){let e="";
+globalThis[s],s,"add a polyfill");Js(1),await ai(new Uint8Array(1))}var vu,td,te=s=>(vu??=new(pe(globalThis.TextEncoder,"TextEncoder","add a polyfill"))).encode(s);function Te(s){let e="";
 for(let t of typeof s=="string"?te(s):s)e+=String.fromCharCode(t);return btoa(e)}function Zi(s=""){let e=atob(s),t=new Uint8Array(
 e.length);for(let i=0;i<t.length;i++)t[i]=e.charCodeAt(i);return t}function Bt(s){return s.length/4*3-(s.endsWith("==")?
 2:s.endsWith("=")?1:0)}var Qs=s=>Zi(s.payload),Tt=s=>(td??=new(pe(globalThis.TextDecoder,"TextDecoder","add a polyfill")),
 td.decode(Qs(s))),h=s=>Number(s??0),u=s=>h(s?.seq_id),C=(s="")=>s.split("#",1)[0]||s;function at(s){let[e="",t=""]=/\.(\d+)/.
 exec(s)??[];return BigInt(Date.parse(s.replace(e,"")))*1000000n+BigInt(t.padEnd(9,"0").slice(0,9))}var D=s=>s?Date.parse(
 s):0;function W(s,e){for(let t=0,i=Math.min(s.length,e.length);t<i;t++)if(s.charCodeAt(t)!==e.charCodeAt(t))return s.codePointAt(
-t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,id=s=>s&&BigInt(s)<1n<<63n?Number(s):0,Te=(s="")=>id(
+t)-e.codePointAt(t);return s.length-e.length}var Ue="tidemark.tags",es=16,_t="@all",ts=s=>"@"+s,ce=s=>"thread/"+s,id=s=>s&&BigInt(s)<1n<<63n?Number(s):0,_e=(s="")=>id(
 /^thread\/([1-9]\d*)$/.exec(s)?.[1]);function di(s=""){let[,e,t,i=""]=/^(un)?react\/([1-9]\d*)\/(.+)$/s.exec(s)??[],r=id(
 t);return r&&te(i).length<=64?{target:r,key:i,removed:!!e}:void 0}function Lo(s){if(s.length>es||new Set(s).size<s.length)
 return"must be at most 16, each once";for(let e of s){if(typeof e!="string"||!/^[^\p{Cc}\p{Cs}]+$/u.test(e)||te(e).length>
-128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!Te(e))return"mus\
+128)return"must have 1 to 128 bytes of Unicode without control characters";if(e.startsWith("thread/")&&!_e(e))return"mus\
 t name a thread as thread/SEQ";if(/^(un)?react\//.test(e)&&(!di(e)||s.length>1))return"must have a reaction alone, with \
-a SeqId and a key of 1 to 64 bytes"}return s.filter(Te).length>1?"must name at most one thread":void 0}function Io(s){let e=s?.[Ue];
+a SeqId and a key of 1 to 64 bytes"}return s.filter(_e).length>1?"must name at most one thread":void 0}function Io(s){let e=s?.[Ue];
 return e?e.split(`
 `):[]}function ue(s){if(!s||s.source||s.revises)return[];let e=h(s.thread_seq_id),t=Io(e?li(s.attributes,e):s.attributes);
 return t.length===0||Lo(t)?[]:t}function li(s,e){let t=/^(thread|react|unreact)\/\d+/,i=ue({attributes:s}).map(r=>r.replace(
 t,"$1/"+e));return i.some(r=>t.test(r))||i.push(ce(e)),{...s,[Ue]:i.join(`
-`)}}var L=s=>Te(ue(s).find(Te)),H=s=>di(ue(s)[0]),dt=s=>H(s)?.target??L(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var T={NoDoubt:0,Suspected:1,Restored:2};var ci=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,sd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
+`)}}var I=s=>_e(ue(s).find(_e)),H=s=>di(ue(s)[0]),dt=s=>H(s)?.target??I(s),qo=(s,e)=>ue(s).some(t=>t===_t||t===ts(e));var x={NoDoubt:0,Suspected:1,Restored:2};var ci=["everything","mentions","named-mentions","nothing"];var k={Background:0,Followed:1,OnScreen:2},is="tidemark.lifetime",Ys=100*365*86400,sd=(s="")=>/^[1-9]\d*$/.test(s)&&Number(
 s)<=Ys?Number(s):0;function ge(s){return 1e3*sd(s.attributes?.[is])}var ui=s=>sd(s.attributes?.["tidemark.timer"]),j=s=>Math.
 max(s.floor,(s.expired??0)+1),Xs=s=>!/^(inbox\/|settings\/|_)/.test(s),rd=["newest","attributes","role","left","joinedMi\
 llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","recalled","unreached","dropped","leftAt",
@@ -37,12 +37,12 @@ llis","hidden","hiddenAt","rewound","cleared","hiding","audience","clearedTo","r
 t","attempted","unreadMentions","nextMention","unsentTags","selections","expired","expiredMillis","collapsedThreads","un\
 readReplies","unreadThreads","threads","mainLine","mainOnly","unsentRead","unsentFollows","revived","hiddenTo","direct",
 "newestBlocked","notificationLevel","timerSeconds","timers","blanks","blankMillis","unsummed","termless","channel","quie\
-tReactions","reactionKeys","reactionsPerUser","quietRun","conversation","clearedIds","withdrawn"],he="tidemark.silent";function _e(s,e=0){
+tReactions","reactionKeys","reactionsPerUser","quietRun","conversation","clearedIds","withdrawn"],he="tidemark.silent";function Me(s,e=0){
 return{id:s,priority:k.Background,intervals:[],floor:1,complete:e,digest:"",announced:e,read:0,readAcked:0,delivered:e,unread:0,
-counted:e,stale:!1,consumed:e,activityMillis:0,doubt:T.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Me="OUTDATED",jo=s=>!!s.reason&&!s.adrift,
+counted:e,stale:!1,consumed:e,activityMillis:0,doubt:x.NoDoubt,listed:!1,fromNow:!1}}var lt="REVISION_CONFLICT",V="DIVERGED",Je="PARTICIPANTS_CHANGED",me="INHERITED",Oe="OUTDATED",jo=s=>!!s.reason&&!s.adrift,
 Mt=s=>s.kind==="append"&&!(he in s.attributes),ss=s=>s.maybe||s.state==="sending"||s.state==="sent",hi=s=>s.kind==="edit"&&
-!s.target&&!!s.targetId,Zs=(s,e)=>!e.reason&&!!s.clearedIds?.includes(e.id),Oe=s=>!s.reason&&(s.state==="queued"||s.state===
-"unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",mi=s=>!!s.restored&&Qe(s)&&Oe(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
+!s.target&&!!s.targetId,Zs=(s,e)=>!e.reason&&!!s.clearedIds?.includes(e.id),Se=s=>!s.reason&&(s.state==="queued"||s.state===
+"unknown"),Qe=s=>s.kind==="append"||s.kind==="edit",mi=s=>!!s.restored&&Qe(s)&&Se(s),Ye=s=>s.kind==="append"&&!H(s);function v(s,e,t){if(!s)throw new M("INVALID_ARGUMENT",`${e} ${t}`)}function Ne(s,e,t){v(typeof e=="string"&&!/\p{Cs}/u.
 test(e),s,"must be valid Unicode"),v(te(e).length<=t,s,`must have at most ${t} bytes`)}function rs(s,e,t){v(/^\P{Cc}+$/u.
 test(e),s,"must not be empty, or contain control characters"),Ne(s,e,t)}var Xe=s=>rs("timeline",s,320),nd=s=>/^[^\p{Cc}\p{Cs}]+$/u.
 test(s)&&te(s).length<=320,Fo=s=>/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/.test(s)&&!isNaN(Date.parse(
@@ -55,8 +55,8 @@ entries(a??{}).flat();for(let F of[...c,c.join("")])Ne("attributes",F,4096);v(a?
 ve an empty key"),Wt("tags",Io(a));let m=e==="append"&&a?.[he]!==void 0;v(m||!H(s),"tags","has a reaction, which must be\
  a silent append"),v(!d||Fo(d),"client_time","must be in RFC 3339"),X("target",r);let p=e==="edit"||e==="recall",y=p?r>0||
 hi(s):(e==="append"||e==="leave")&&r===0;v(y,"kind","must be append or leave without a target, or edit or recall with on\
-e");let x=s.timerSeconds??0;v(x!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
-erSeconds",x),v(x<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
+e");let T=s.timerSeconds??0;v(T!==s.timerSeconds||Ye(s),"timerSeconds","goes with an append that is no reaction"),X("tim\
+erSeconds",T),v(T<=Ys,"timerSeconds","must be at most "+Ys),v(!s.merge||e==="edit","merge","goes with an edit only"),v(!s.
 replace||e==="edit"&&!s.merge,"replace","goes with an edit only, and not with merge"),l!==void 0&&(v(p,"expectedRevision",
 "goes with an edit or a recall only"),X("expectedRevision",l))}function Wt(s,e){let t=Lo(e);v(!t,s,t??"")}function dd(s,e,t){
 Xe(s),Ne("type",e,255),v(Bt(t)<=16384,"payload","must have at most 16 KiB")}var ld={DeviceFrame:{id:"uint64",hello:"Hello",ping:"Ping",renew:"string",subscribe:"Subscribe",unsubscribe:"string",append:"\
@@ -141,7 +141,7 @@ ar=s=>`${s?.cluster_id??""}/${s?.epoch??0}`;function dr({history:s}){let[,e,t]=/
 epoch:Number(t)}:void 0}var gi=class{#e;#t=new Map;note(e,t){if(e==="watch"&&(this.#e=t),e!=="follow"&&e!=="followAgain"&&e!=="forget")return;let[
 i,r=k.Background]=t;r===k.Background?this.#t.delete(i):this.#t.set(i,r)}repeat(e){let t=[...this.#t].map(i=>e.run("follo\
 wAgain",...i));this.#e&&t.push(e.run("watch",...this.#e));for(let i of t)i.catch(()=>{})}};var xu=()=>new M("SUSPENDED","the device is suspended"),bi=class{constructor(e,t,i){this.open=t;this.store=i;this.#s=e}#e=new Set;#t=new Map;#i=new gi;#s;#n=fi;#r=!1;#o;#a=!1;#d=!1;#l;get clockOffset(){
-return(this.#s??this.#n).clockOffset}get#c(){return this.#n.suspended?xu():ke()}async run(e,...t){for(;this.#l;)await this.#l;
+return(this.#s??this.#n).clockOffset}get#c(){return this.#n.suspended?xu():xe()}async run(e,...t){for(;this.#l;)await this.#l;
 if(e==="logout"){if(this.#a||!this.#s)return this.#g(()=>this.#f());this.#d=!0}if(this.#s){let i=await this.#s.run(e,...t);
 return this.#i.note(e,t),i}if(e!=="setOnline"||!this.#n.suspended)throw this.#c;this.#o=!!t[0]}observe(e,t,i){let r={query:e,
 observer:t,refused:i},n=!1,o=a=>{this.#p(r,a),this.#e.add(r)};return this.#l?this.#m(()=>n||o(xt)):o(),()=>{n=!0,this.#e.
@@ -153,10 +153,10 @@ try{await this.#u(!1)}finally{this.#v({phase:"offline",error:void 0,suspended:!0
 async()=>{if(await this.#h(!0),this.#s)return;await this.#u(!0);let e=this.#o,t=await this.open(e===void 0?this.#r:!e).catch(
 async i=>{throw await this.#u(!1),i});this.#s=t,e===t.offline&&t.run("setOnline",e).catch(()=>{}),this.#i.repeat(t),this.#t.
 forEach((i,r)=>t.consume(r,i));for(let i of this.#e)this.#p(i,xt)})}async#h(e){let{phase:t,error:i}=this.#s?.status??this.#n;
-if(this.#d)throw ke();if(t==="failed")throw await this.#u(e),new M(i.reason,i.message)}async#u(e){e===this.#a&&(this.#a=
+if(this.#d)throw xe();if(t==="failed")throw await this.#u(e),new M(i.reason,i.message)}async#u(e){e===this.#a&&(this.#a=
 !0,await(e?this.store?.reacquire?.():this.store?.release?.()),this.#a=!e)}async#f(){if(await this.#u(!0),this.#s)return this.#s.
 run("logout");await(this.store?pi(this.store):(await this.open(!0)).run("logout")),this.#y()}#y(){this.#d=!0,this.#v({phase:"\
-failed",error:ot(ke()),suspended:!1})}#v(e){this.#n={...this.#n,...e};for(let t of this.#e)this.#p(t)}#p(e,t){let i=this.#s,
+failed",error:ot(xe()),suspended:!1})}#v(e){this.#n={...this.#n,...e};for(let t of this.#e)this.#p(t)}#p(e,t){let i=this.#s,
 {query:r,refused:n=t}=e,o=d=>{this.#s===i&&this.#e.has(e)&&e.observer(d)},a=d=>{this.#s===i&&queueMicrotask(()=>this.#e.
 delete(e)&&n(d))};if(e.detach=i?.observe(r,o,n&&a),!i){if(r.of==="synced")return a(this.#c);r.of==="status"&&queueMicrotask(
 ()=>o(this.#n)),this.#n.suspended&&(r.of==="presence"&&queueMicrotask(()=>o({})),r.of==="typing"&&queueMicrotask(()=>o([])))}}async#m(e){
@@ -180,8 +180,8 @@ this.#r="idle",clearTimeout(this.#a)}#d(){if(this.#r="waiting",this.#o=Date.now(
 if(this.#r==="pinged")return;this.#r==="idle"&&(this.#o=Date.now());let e=this.#r==="suspicious"?Tu+2*(this.#s??0):Vo;this.#r=
 "pinged",this.#h(this.watched.pongTime()??e)}#h(e){let t=[...this.#e.values()].reduce((o,a)=>o+a,this.#t+this.#i),i=this.
 patience.allows(e,t),r=Date.now()+i,n=()=>{this.patience.ranOut(),this.watched.silent()};if(i===0)return n();this.#u(i,()=>Date.
-now()>r+1e3?this.#u(1e3,n):n())}#u(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var Pt="NOT_ATTEMPTED";function I(s){return!s||s.title===Pt?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
-401}var Ht=s=>!!s&&I(s)&&(s.retry_after_millis===void 0||s.title==="OUTCOME_UNKNOWN");function hr(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
+now()>r+1e3?this.#u(1e3,n):n())}#u(e,t){clearTimeout(this.#a),this.#a=setTimeout(t,e)}};var Pt="NOT_ATTEMPTED";function q(s){return!s||s.title===Pt?!0:s.retry_after_millis!==void 0||(s.status??0)>=500||s.status===
+401}var Ht=s=>!!s&&q(s)&&(s.retry_after_millis===void 0||s.title==="OUTCOME_UNKNOWN");function hr(s,e){let t=[s].flat(),i=o=>/^(https|wss):/.test(o),r=Math.floor(Math.random()*t.length),n;return o=>{let a=t[r++%
 t.length].replace(/\/$/,""),d=n&&(i(n)||!i(a))?n:a;return n=void 0,e(d,{frame(l){n=l.goodbye?.metadata?.elsewhere??n,o.frame(
 l)},closed:l=>o.closed(l)})}}var vi=new WeakMap,et=class extends M{constructor(){super("OFFLINE","the stream has to be o\
 pened again")}};var Gt=class extends M{constructor(t){super(t.title??"",`${t.title}: ${t.detail}`);this.problem=t}},Du=3e5,mr=8,Cu=8,pd=2**
@@ -199,7 +199,7 @@ this.#r||(this.#c=Date.now(),e.append&&!this.welcomed&&this.#s.push(e),this.#a.s
 (t,i)=>{if(this.#r)throw z();let r=this.#i.push({request:e,resolve:t,reject:i})-1;r<mr&&this.welcomed&&this.#v(r)})}#v(e){
 let t=this.#i[e];t&&this.#g(t.request,i=>{this.#i.splice(this.#i.indexOf(t),1),this.#v(mr-1),t.resolve(i)})}watch(e){if(!this.
 welcomed)return;let t=this.#f;this.#f=e,t||this.#p()}#p(){let e=this.#f;this.#g({watch:{...e,merge_receipts:this.welcome.
-merges_receipts||void 0}},({problem:t})=>{if(t&&I(t))return this.#w(1e3,()=>this.#p());this.owner.watched(e,t),this.#f!==
+merges_receipts||void 0}},({problem:t})=>{if(t&&q(t))return this.#w(1e3,()=>this.#p());this.owner.watched(e,t),this.#f!==
 e?this.#p():this.#f=void 0})}probe(){if(!this.welcomed)return;let e=Date.now();this.#d.push(this.#g({ping:{}},({pong:t={}})=>this.#_(
 e,t))),this.#d.length>Cu&&this.#t.delete(this.#d.shift())}#m(e){if(this.#r||(this.#a.heard(e),this.#l=Date.now(),e.coming_bytes))
 return;if(((e.problem??e.report_failed?.problem)?.status??0)>=500&&(this.#h=0),e.goodbye){for(let{id:r}of this.#s)this.owner.
@@ -234,7 +234,7 @@ i.upgraded||this.subscriber.connected(i),this.#s&&i.watch(this.#s)},frame:r=>thi
 subscriber.watched(r,n),pong:(r,n)=>{this.#u({clusterAvailable:r}),n&&this.subscriber.measured(n)},ended:r=>{if(this.#e=
 this.#s=void 0,(i.welcomed||i.upgraded)&&this.subscriber.disconnected(),r instanceof et&&i.welcomed)return this.#f();i.welcomed||
 (this.#o||=i.dialled&&!(r instanceof Gt)),Date.now()-e>gd&&(this.#i=0),this.#y(r)}},this.#n);this.#e=i}#y(e){if(e instanceof
-nt)return this.#h("stopped",e);let t=e instanceof Gt?e.problem:void 0;if(t?.title==="REPLACED"&&this.#o)this.#o=!1;else if(!I(
+nt)return this.#h("stopped",e);let t=e instanceof Gt?e.problem:void 0;if(t?.title==="REPLACED"&&this.#o)this.#o=!1;else if(!q(
 t)||t?.status===401&&!this.options.token)return this.#h("stopped",e);let i=Math.random()*Math.min(Au*2**this.#i++,gd);this.#h(
 "connecting",e),this.#t=setTimeout(()=>this.#f(),t?.retry_after_millis??i)}};var f=(s,e=Number.MAX_SAFE_INTEGER)=>({first:s,last:e}),R=s=>f(s,s);function w(s,e){for(let t=0,i=s.length;t<i;){let r=t+
 i>>>1,n=s[r];if(n.last<e)t=r+1;else if(n.first>e)i=r;else return n}}function zo(s,e){return e.last<e.first||(w(s,e.first)?.
@@ -243,8 +243,8 @@ e.last+1?i.push(r):e=f(Math.min(r.first,e.first),Math.max(r.last,e.last));return
 e.first)return s;let t=[];for(let i of s)i.first<e.first&&t.push(f(i.first,Math.min(i.last,e.first-1))),i.last>e.last&&t.
 push(f(Math.max(i.first,e.last+1),i.last));return t}function gr(s,e){let t=[],i=0;for(let r of s){let{first:n}=r;for(let o;(o=
 e[i])&&o.first<=r.last&&(o.first>n&&t.push(f(n,o.first-1)),n=Math.max(n,o.last+1),!(n>r.last));i++);n<=r.last&&t.push(f(
-n,r.last))}return t}function Se(s,e){return s.map(t=>f(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
-t.last)}function bd(s,e,t){for(let i of[...Se(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
+n,r.last))}return t}function Pe(s,e){return s.map(t=>f(Math.max(t.first,e.first),Math.min(t.last,e.last))).filter(t=>t.first<=
+t.last)}function bd(s,e,t){for(let i of[...Pe(s,f(1,e))].reverse()){if(i.last+1-i.first>=t)return i.last+1-t;t-=i.last+1-
 i.first}return 1}var[wi,ds,ls]=[0,1,2];function Rt(s){let e=s.attributes?.["tidemark.priority"];return e==="low"?wi:e==="high"?ls:ds}var $t="tidemark.salt",Eu=/^[A-Za-z0-9_-]{22}$/;function J(s){if(!Eu.test(s.attributes?.[$t]??""))return s;let e={...s.attributes};
 return delete e[$t],{...s,attributes:e}}function yd(s){return s.kind==="arrived"?{...s,new:J(s.new)}:s.kind==="revised"?
 {...s,old:J(s.old),new:J(s.new)}:"operation"in s?{...s,operation:J(s.operation)}:s}var Lu=256,Iu=100,vd=s=>new Promise(e=>setTimeout(e,s)),br=class{constructor(e){this.access=e;this.handlers=new Map;this.#e=
@@ -252,7 +252,7 @@ new Set;this.#t=[wi,ds,ls].map(()=>new Map)}#e;#t;wake(e,t){for(let i of this.#t
 !t||!e.startsWith(i)||t.consumed>=t.complete||(this.#t[Rt(t)].set(e,t.priority),!this.#e.has(e)&&(this.#e.add(e),this.#s(
 e,r).catch(()=>this.#e.delete(e))))}#i(e){let t=this.#t.findIndex(i=>i.has(e)&&i.get(e)!==k.OnScreen);return t>=0&&!this.
 access.ended()&&this.#t.slice(t+1).some(i=>i.size>0)}async#s(e,t){let[i,r,n]=await this.access.look(async o=>{let a=o.timeline(
-e)??_e(e),d=Math.min(Math.max(a.consumed,j(a)-1)+Lu,a.complete);return[a.consumed,d,await o.messages(e,f(a.consumed+1,d))]});
+e)??Me(e),d=Math.min(Math.max(a.consumed,j(a)-1)+Lu,a.complete);return[a.consumed,d,await o.messages(e,f(a.consumed+1,d))]});
 for(let o of n)for(this.#i(e)&&await vd(Iu);!this.access.ended()&&!await qu(t,o);)await vd(1e3);await this.access.write(
 (o,a)=>(this.#e.delete(e),o.markConsumed(a,e,i,r)))}};async function qu(s,e){try{return await s(J(e)),!0}catch{return!1}}var ki=class{constructor(e,t,i){this.field=e;this.limit=t;this.unit=i;this.#e=new Map;this.#t=new Map;this.all=new Set}#e;#t;check(e,t){
 let i=new Set(this.of(e).filter(o=>this.#t.get(o)===1)),r=new Set(t.filter(o=>i.has(o)||!this.all.has(o))),n=this.all.size-
@@ -272,7 +272,7 @@ take({...t,reader:t.user})}}readBy(e){if(!this.counts)return;let t={};for(let i 
 "",this.#e.clear(),this.counts=void 0,this.#i=!0,this.changed()}async list(e){let t=this.#t,i=this.nextPage;if(i===void 0)
 return;this.nextPage=void 0;let r={list_cursors:{timeline:this.timeline,page_size:1e3,page_token:i}},{list_cursors:n,problem:o}=await e(
 r).catch(()=>({}));if(t!==this.#t)return;let a=d=>{this.nextPage=d,this.list(e)};for(let d of n?.cursors??[])this.take(d);
-n?a(n.next_page_token||void 0):I(o)&&(this.#s=setTimeout(a,o?.retry_after_millis??1e3,i))}};var vr=class{constructor(e){this.changed=e}#e=new Map;#t=new Map;#i=new Set;#s=!1;find(e=""){return this.#e.get(e)}of(e){
+n?a(n.next_page_token||void 0):q(o)&&(this.#s=setTimeout(a,o?.retry_after_millis??1e3,i))}};var vr=class{constructor(e){this.changed=e}#e=new Map;#t=new Map;#i=new Set;#s=!1;find(e=""){return this.#e.get(e)}of(e){
 return this.#e.has(e)||this.#e.set(e,new yr(e,()=>this.changed(e))),this.#e.get(e)}opening(e){return this.find(this.#t.get(
 e))}needsWatch(e){return!this.#s||this.#i.has(e)}reset(e){this.#s=e,this.#t.clear(),this.#i.clear();for(let t of this.#e.
 values())t.restart(!1)}clear(e){for(let[t,i]of this.#e)(!e||t===e)&&i.clear()}keep(e){for(let[t,i]of this.#e)i.open||e.includes(
@@ -288,7 +288,7 @@ ${C(t)}`,wr=class{constructor(e){this.changed=e}#e=new Map;take(e){switch(e.kind
 ${u(e.new)}
 `);case"news":e.frame.signal?.type==="tidemark.stream"&&this.#i(e.frame.signal)}}over({timeline:e,messages:t,blocked:i}){
 let r;for(let n of t){let o=this.#e.get(wd(e.id,u(n),n.sender));!o?.timer||n.revision||i?.includes(u(n))||(r??={},r[u(n)]=
-Tt({payload:xe(o.text)}).replace(/\uFFFD$/,""))}return r}forget(e){for(let t of this.#e.keys())t.startsWith(e)&&this.#t(
+Tt({payload:Te(o.text)}).replace(/\uFFFD$/,""))}return r}forget(e){for(let t of this.#e.keys())t.startsWith(e)&&this.#t(
 t)}#t(e){clearTimeout(this.#e.get(e)?.timer),this.#e.delete(e),this.changed(e.split(`
 `)[0])}#i(e){let t=Qs(e),i=/^(\d+) (\d+) /.exec(String.fromCharCode(...t.subarray(0,32))),r=e.timelines?.[0];if(!i||!r)return;
 let n=wd(r,Number(i[1]),e.sender),o=this.#e.get(n),a=t.subarray(i[0].length),d=Number(i[2]),l=d+a.length,c=o&&(o.timer||
@@ -336,8 +336,8 @@ this.disk,Ko,Ko);this.#e=JSON.stringify(e),this.priorities.beneath=new Map(Objec
 this.#t(),await this.follow(...t);this.#t(),this.disk.riders.size>0&&await this.disk.commit({deletes:[],puts:new Map})}#t(){
 let e=JSON.stringify(Object.fromEntries(this.priorities.beneath));e!==this.#e&&this.disk.riders.set(Ko,e),this.#e=e}};function Z(s,{type:e="",payload:t="",attributes:i={}}){let r={...s,type:e,payload:t,attributes:i};return delete r.withheld,
 r}function Vt(s){if(!s.gap)return s;let e={...s};return delete e.gap,e}var xi=s=>!s.source&&!!s.revises,be=s=>!s.revises&&
-!s.silent,ct=(s,e)=>!!s.threads&&L(e)>0,zt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
-e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&L(e)),Td=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
+!s.silent,ct=(s,e)=>!!s.threads&&I(e)>0,zt=(s,e)=>(s.tag??"")===(e.tag??"")&&!s.withoutReplies==!e.withoutReplies,cs=(s,e)=>!H(
+e)&&(!s.tag||ue(e).includes(s.tag))&&!(s.withoutReplies&&I(e)),Td=(s,e)=>e.kind!=="append"||cs(s,e);function us(s,e){let t=u(s.revision);for(let i of e){let r=i.timeline===s.timeline&&i.target===u(s),n=i.seqId>0&&i.seqId<=
 t;if(!r||n||i.reason||i.adrift||s.revision?.redacted)continue;let o=i.kind==="recall",a={revision:String(h(s.revision?.revision)+
 1),redacted:o};s={...Z(s,o?{}:i),revision:a}}return s}function _d(s,e,t){let i=s.newest&&us(s.newest,e);for(let r of e){
 if(!Mt(r)||ct(s,r)||r.seqId>0&&r.seqId<=u(s.newest))continue;let n=r.clientTime||void 0;i=Z({timeline:s.id,message_id:r.
@@ -361,9 +361,9 @@ flush()):this.flush())}flush(){for(let[e,t]of this.#e.splice(0))e.send(t)}};var 
 new M("CANCELLED","the sync was aborted"));if(t?.aborted)return a();let d="",c=setTimeout(()=>o(new M("DEADLINE_EXCEEDED",
 `the sync took over ${i} ms${d}`)),Math.min(i,2**31-1));t?.addEventListener("abort",a),r.push(()=>clearTimeout(c),()=>t?.
 removeEventListener("abort",a)),r.push(s.observe({of:"status"},({error:y})=>d=y?": "+y.message:""));let m=()=>r.push(s.observe(
-{of:"synced"},n,p)),p=y=>{if(y.reason!==Sd)return o(y);d=": "+y.message;let x=setTimeout(m,1e3);r.push(()=>clearTimeout(
-x))};m()}).finally(()=>r.forEach(n=>n()))}async function Jo(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
-reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&I(i.problem))throw new M(Sd,zs(i.problem).message);if(i.problem&&e.
+{of:"synced"},n,p)),p=y=>{if(y.reason!==Sd)return o(y);d=": "+y.message;let T=setTimeout(m,1e3);r.push(()=>clearTimeout(
+T))};m()}).finally(()=>r.forEach(n=>n()))}async function Jo(s,e,t){if(e.length===0)return[];let i=await t({list_cursors:{
+reader:s,timelines:e}}).catch(()=>({}));if(i.problem&&q(i.problem))throw new M(Sd,zs(i.problem).message);if(i.problem&&e.
 length>1){let a=[e.slice(0,e.length>>1),e.slice(e.length>>1)];return(await Promise.all(a.map(d=>Jo(s,d,t)))).flat()}let{
 cursors:r=[],failed:n=[]}=i.list_cursors??{},o=n.filter(({error:a})=>a?.reason==="TIMELINE_NOT_FOUND");return[...r,...o].
 map(a=>({head:{timeline:a.timeline,seq_id:a.last_seq_id}}))}var Or=class{#e=new Set;add(e){return this.#e.add(e),()=>{this.#e.
@@ -392,17 +392,17 @@ change(n.id)[r]=!0:this.has(n.newest?.sender)!==!!n.newestBlocked&&this.ledger.c
 history:i}=this.#e,{blocksVersion:r}=this.link,n=(e.length>0||t>0)&&i!==this.ledger.account.history;return r!==void 0&&(r!==
 t||n)}request(e){this.link.busy.has("blocks")||(this.isOutdated()?this.list("blocks"):e&&!this.link.awaitsSync()&&this.hasUnsent()&&
 this.#d())}list(e,t){let{history:i}=this.ledger.account,r=this.link.blocksVersion;this.link.ask(e,{list_blocks:{user:this.
-ledger.config.user}},({list_blocks:n,problem:o})=>(!n&&I(o)?this.link.pause(o):i===this.ledger.account.history&&(this.link.
+ledger.config.user}},({list_blocks:n,problem:o})=>(!n&&q(o)?this.link.pause(o):i===this.ledger.account.history&&(this.link.
 blocksVersion===r&&(this.link.blocksVersion=void 0),n&&this.#o(n.users??[],h(n.version),i)),t?.()))}#o(e,t,i){this.#a(e,
 t);let{own:r,unsent:n}=this.#e;for(let o of i===this.#e.history?[]:r)!e.includes(o)&&!n.some(a=>a.user===o)&&n.push({user:o,
 blocked:!0});this.#e={users:e,version:t,history:i,unsent:n,own:r.filter(o=>e.includes(o))},this.#r()}#a(e,t){let i=this.#e;
 if(!i.attempted||t<=Math.max(i.version,i.applied??0))return;let r=n=>i.users.includes(n)!==e.includes(n);if(!([...i.users,
 ...e].some(r)&&!i.attempted.some(r))){for(let n of i.unsent)i.attempted.includes(n.user)&&(n.blocked===e.includes(n.user)?
-i.own=[...ms(i.own,[n])].sort(W):this.#s(Me));this.#n(i.attempted)}}#d(){let e=(d,l)=>d.filter(c=>c.blocked===l),{unsent:t}=this.#e,
+i.own=[...ms(i.own,[n])].sort(W):this.#s(Oe));this.#n(i.attempted)}}#d(){let e=(d,l)=>d.filter(c=>c.blocked===l),{unsent:t}=this.#e,
 {history:i}=this.ledger.account,r=[...e(t,!1),...e(t,!0)].slice(0,this.#t?1:$u),[n,o]=[!0,!1].map(d=>e(r,d).map(l=>l.user)),
 a={user:this.ledger.config.user,block:n,unblock:o};this.#e.attempted=r.map(d=>d.user),this.#r(),this.link.ask("blocks",{
 update_blocks:a},({update_blocks:d,problem:l})=>{if(this.link.doubtOutcome(l),Ht(l)||(this.#e.attempted=void 0),this.#r(),
-!d&&I(l))return this.link.pauseOutbox(l);let c=this.#e;if(d){c.applied=h(d.applied_index),c.users.length===0&&(c.history=
+!d&&q(l))return this.link.pauseOutbox(l);let c=this.#e;if(d){c.applied=h(d.applied_index),c.users.length===0&&(c.history=
 i),c.users=[...ms(c.users,r)],c.own=[...ms(c.own,r)].sort(W);let m=r.some(p=>!p.blocked);for(let p of this.ledger.timelines.
 values())this.ledger.isSynced(p)||(p.unreadMentions||m&&p.unread>0)&&(this.ledger.change(p.id).uncounted=!0)}else if(r.length>
 1){this.#t=!0;return}else this.#s(l?.title??"");c.unsent=c.unsent.filter(m=>!r.some(({user:p,blocked:y})=>p===m.user&&y===
@@ -413,11 +413,11 @@ s.notificationLevel===e.notificationLevel;function Kt(s,e){let t=typeof e.muted=
 mutedUntilMillis:t?.mutedUntilMillis||void 0,notificationLevel:t?.notificationLevel&&fs[t.notificationLevel]&&t.notificationLevel,
 pinned:e.pinned??s?.pinned,markedUnread:e.markedUnread??s?.markedUnread,attributes:B({...s?.attributes,...e.attributes})})}
 function _i(s,e){let t={...s,attributes:B(s?.attributes,(i,r)=>e.attributes?.[i]===r)};return Qo(t,e)&&Object.assign(t,Ti),
-t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),B(t)}function Pe(s={},e){
+t.pinned===e.pinned&&(t.pinned=void 0),t.markedUnread===e.markedUnread&&(t.markedUnread=void 0),B(t)}function Re(s={},e){
 if(!e)return s;let t=Kt(s,e),i=e.muted===void 0?s.timed:void 0;return B({...t,timed:i,attributes:B(t?.attributes,r=>e.attributes?.[r]===
-"")})??{}}function Rr(s={},e){let t=Pe(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
+"")})??{}}function Rr(s={},e){let t=Re(s,e);return["muted","mutedUntilMillis","notificationLevel","pinned","markedUnread"].
 some(r=>(s[r]||0)!==(t[r]||0))||Object.keys(e.attributes??{}).some(r=>s.attributes?.[r]!==t.attributes?.[r])}var Yo=({payload:s})=>({
-muted:s===xe("true")});var ps=s=>s.forward?s.first:s.last,ye=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),Mi=s=>s.summaries.length+s.tags.
+muted:s===Te("true")});var ps=s=>s.forward?s.first:s.last,ye=(s=[],e)=>({summaries:s,replies:s,tags:new Set(e)}),Mi=s=>s.summaries.length+s.tags.
 size>0,gs=()=>({pages:[],unrevised:[],fresh:ye(),asking:ye(),wished:ye(),countAt:0,reacted:0,sentMarks:new Map,replied:[],
 void:[],postponed:[],retryAt:0,toldTo:0,owedTo:0});function bs(s,e=0){let t=ie(s,{}),i=_(t.gaps,f(e+1));s.selections=s.quietReactions&&
 !ui(s)&&i.length>0?[{...t,gaps:i}]:void 0,s.views=gs()}function ut({views:s},e=f(1)){for(let t of[s.fresh,s.asking])t.summaries=
@@ -432,12 +432,12 @@ some(e)?s.unsentFollows.filter(e):void 0}var Cd=({follows:s})=>e=>!s?.some(({roo
 unsentFollows,unreadFrom:s.rewound?s.read+1:void 0});function Ri(s,e){for(let t of["attempted","found"]){let{settings:i,
 follows:r=[],unreadFrom:n}=s[t]??{},o=r.filter(Cd(e));s[t]=B({settings:_i(i,e.settings??{}),follows:o.length>0?o:void 0,
 unreadFrom:e.unreadFrom?void 0:n})}}function Er(s,e,t){let{unsent:i={},unsentFollows:r}=s;return s.unsent=_i(i,e.settings??
-{}),Qt(s,Cd(e)),!e.unreadFrom||!s.rewound?Rr(Pe(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
+{}),Qt(s,Cd(e)),!e.unreadFrom||!s.rewound?Rr(Re(t,s.unsent),i)||s.unsentFollows?.length!==r?.length:(s.rewound=void 0,s.
 stale=!0,!0)}function Lr(s,e,t,i){let r=!e.dialog?.exists&&!!_i(t.settings,{markedUnread:!1});(Er(s.change(e.id),t,e.dialog)||
 r)&&Di(s,e.id,i)}function Di(s,e,t){s.emit({kind:"refused",timeline:e,reason:t})}var Ci=class{#e;constructor(e){this.#e=Array.from(e,t=>t.charCodeAt(0))}raw(e){for(let t of e)this.#e.push(t);return this}fixed(e,t){
 let i=atob(e??"");for(let r=0;r<t;r++)this.#e.push(i.charCodeAt(r)||0);return this}u32(e){return this.#e.push(e>>>24,e>>>
 16,e>>>8,e),this}u64(e=0n){let t=BigInt(e);return this.u32(Number(BigInt.asUintN(32,t>>32n))).u32(Number(BigInt.asUintN(
-32,t)))}text(e=""){let t=te(e);return this.u32(t.length).raw(t)}async hash(e){return xe((await ai(new Uint8Array(this.#e))).
+32,t)))}text(e=""){let t=te(e);return this.u32(t.length).raw(t)}async hash(e){return Te((await ai(new Uint8Array(this.#e))).
 subarray(0,e))}},Ai=s=>new Ci(`tidemark timeline 1
 `).raw(te(s)).hash(16),Ei=s=>new Ci("").raw(te(s)).hash(18);async function ht(s){if(s.revision)return s.revision.original_content_hash??
 "";if(s.withheld)return s.withheld.content_hash??"";let e=Object.entries(s.attributes??{}).sort(([i],[r])=>W(i,r)),t=new Ci(
@@ -461,17 +461,17 @@ o,a]of r)Ju(a.intervals,n?.get(o)?.intervals)||e.puts.set(o,JSON.stringify(a));r
 this.#e.delete(t)&&e.deletes.push(Xo(t))}};var At={refused:!1,unfollowable:!1,unackable:!1,unsettable:!1,resubscribed:!1},ws={...At,subscribed:!1,probed:!1,unaccounted:!1,
 movedBack:!1,lowers:!1,heard:!1,withoutReactions:!1,unwatched:!1,getsCounts:!1,allowance:void 0};function qi(s){let e=new Map(
 s.map(t=>[t.id,{t,turn:t.turn}]));return(t="")=>e.has(t)&&e.get(t).turn===e.get(t).t.turn}var ji="broadcast",mt=-1/0;function Fi(s,e){
-return Object.assign(_e(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ws,
-expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:gs(),brought:0,untold:[]})}var q=s=>s.doubt!==T.NoDoubt||s.fromNow||
-!!s.joinedMillis;function se(s){s.doubt||=T.Suspected}function tt(s,{first:e,last:t}){s.wanted=O(s.wanted,f(Math.max(e,j(
-s)),Math.min(t,s.complete)))}function Et(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(_,s.wanted)),s.wanted}
-var Ui=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.unreached??0,e))}function Lt(s){
-s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function jr(s){s.markedUnread&&(s.unsent=Kt(
-s.unsent,{markedUnread:!1}))}var $e=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.rewound||!!s.cleared);function Fr(s){
-!s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Ur(s,e,t){s.threads&&={...s.threads,latest:s.
-threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Xt=s=>s.intervals.at(-1)?.last??0,Re=s=>Math.max(s.
-complete,Xt(s));function ea(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-1?f(s.quietRun.first,e.last):e)}
-var ta=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var Id=_e(""),qd=Object.keys(Id),Ld=[...qd,...rd],ia=256,Zt=(s=[],e)=>s.filter(t=>t!==e),ei=(s,e)=>[...Zt(s,e),e].slice(
+return Object.assign(Me(s.id),s,{saved:e,wanted:[],uncounted:!1,overtaken:!1,unseen:!1,previewed:0,turn:0,returned:!1,...ws,
+expiryDue:0,copiesFrom:0,withheld:{last:0,millis:0},views:gs(),brought:0,untold:[],nextFloor:void 0})}var A=s=>s.doubt!==
+x.NoDoubt||s.fromNow||!!s.joinedMillis;function se(s){s.doubt||=x.Suspected}function tt(s,{first:e,last:t}){s.wanted=O(s.
+wanted,f(Math.max(e,j(s)),Math.min(t,s.complete)))}function Et(s){return s.wanted.length>0&&(s.wanted=s.intervals.reduce(
+_,s.wanted)),s.wanted}var Ui=s=>s.intervals.length>0||!!s.newest;function Ge(s,e){e>s.complete&&(s.unreached=Math.max(s.
+unreached??0,e))}function Lt(s){s.newest=void 0,s.unseen=!0,s.stale=!0}var ft=(s,e=0)=>ge(s)?e+ge(s):void 0;function jr(s){
+s.markedUnread&&(s.unsent=Kt(s.unsent,{markedUnread:!1}))}var $e=s=>!s.unackable&&(s.read>s.readAcked||!!s.unsentRead||!!s.
+rewound||!!s.cleared);function Fr(s){!s.mainOnly&&s.read>s.readAcked&&(s.unsentRead=s.read),s.mainOnly=!0}function Ur(s,e,t){
+s.threads&&={...s.threads,latest:s.threads.latest.map(i=>i.root===e&&t>(i.read??0)?{...i,read:t}:i)}}var Xt=s=>s.intervals.
+at(-1)?.last??0,De=s=>Math.max(s.complete,Xt(s));function ea(s,e){s.quietReactions&&(s.quietRun=s.quietRun?.last===e.first-
+1?f(s.quietRun.first,e.last):e)}var ta=({quietRun:s},e,t)=>!!s&&e<t&&s.first<=e+1&&t<=s.last;var Id=Me(""),qd=Object.keys(Id),Ld=[...qd,...rd],ia=256,Zt=(s=[],e)=>s.filter(t=>t!==e),ei=(s,e)=>[...Zt(s,e),e].slice(
 -ia),Br=256,sa=128,Qu=1e4,Nr=class{constructor(e,t,i){this.config=e;this.store=t;this.account=i;this.stats={pulls:0,differences:0,
 strangers:0};this.timelines=new Map;this.pending=new Set;this.changedSinceList=new Set;this.blocked=new Set;this.hasDialog=
 new Map;this.unknownSources=new Set;this.unreviewed=[];this.shelves=new qr;this.setBack=0;this.now=0;this.touched=new Set;
@@ -486,7 +486,7 @@ return!e.conversation&&!this.#t(e.id)&&this.isConversation(e.id)}withContent(){r
 e=>Ui(e)&&this.isConversation(e.id))}mayHaveDialog(e){return Xs(e)&&!this.isFeed(e)}isSynced(e){return!!this.account.token&&
 !!e.dialog?.exists}get reader(){return this.account.reader}hiddenReader(){return this.config.user+"#tidemark.hidden"}acknowledges(e){
 return e!==ji||!!this.config.withoutPushes}change(e=""){let t=this.timelines.get(e);if(t)return this.touched.add(t),this.
-changedSinceList.add(e),t}async create(e,t){let i=Fi(_e(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=
+changedSinceList.add(e),t}async create(e,t){let i=Fi(Me(e,t));return i.stale=e!==this.inbox,i.unseen=!0,t===0&&(i.digest=
 await Ai(e)),this.timelines.set(e,i),this.touched.add(i),this.changedSinceList.add(e),i}begin(e){this.now=e,this.out={frames:[],
 events:[],changed:[]},this.batch={deletes:[],puts:new Map}}save(e){let{saved:t}=e,i=Ld.filter(n=>e[n]!==t?.[n]);if(i.length===
 0)return;let r=Ld.filter(n=>e[n]!==void 0);e.saved=Object.fromEntries(r.map(n=>[n,e[n]])),!i.reverse().every(n=>JSON.stringify(
@@ -495,7 +495,7 @@ return[...this.#e.get(e.id)?.values()??[]]}async commit(){for(let[e,t]of this.#e
 e,i),JSON.stringify(r));return this.touched.clear(),this.#e.clear(),this.batch.puts.size+this.batch.deletes.length>0&&await this.
 store.commit(this.batch),this.out}storeAccount(){this.batch.puts.set(Be,JSON.stringify(this.account))}deleteKey(e){this.
 batch.puts.delete(e),this.batch.deletes.push([e,e])}emit(e){this.out.events.push(e)}wakeAt(e){this.out.wake=Math.min(e,this.
-out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of Se(
+out.wake??e)}isDue(e){return this.now<e&&this.wakeAt(e),this.now>=e}async read(e,t){let i=this.#e.get(e.id),r=[],n;for(let o of Pe(
 e.intervals,t))for(let a=o.first;a<=o.last;a++){let d=i?.get(a)??(n??=await this.#i(e.id,a,t.last)).get(a);if(!d)throw St(
 `message ${a} of ${e.id} is missing`);r.push(d)}return r}async#i(e,t,i){let r=await ne(this.store,Ze(e,t),Ze(e,i));return new Map(
 r.map(n=>[u(n),n]))}async get(e,t){return w(e.intervals,t)&&(await this.read(e,f(t,t)))[0]}async shown(e,t){return await this.
@@ -510,11 +510,11 @@ R(i)));let a=i-(i-1)%sa;!this.isTimed(t)||o.some(d=>d.first===a&&d.dueMillis<=r)
 {first:a,dueMillis:r}])}clusterMillis(e=this.now){return e-this.setBack+(this.account.offsetMillis??0)}#n(e){let t=this.
 timelines.get(e.source?.timeline??"");!t||e.source?.gone||(t.copiesFrom=Math.min(t.copiesFrom,u(e)),ge(t)&&this.change(t.
 id))}mayPreview(e,t){return be(t)&&!ve(t)&&!ct(e,t)&&!this.isFeed(e.id)}#r(e,t){let[i,r]=[u(t),u(e.newest)];e.hiddenAt&&
-i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&be(t)&&(!L(t)||this.account.terms&&!e.threads)&&(e.revived=e.hiddenAt),!(i<
+i>=Math.max(r,e.hiddenAt)&&i>(e.hiddenTo??0)&&be(t)&&(!I(t)||this.account.terms&&!e.threads)&&(e.revived=e.hiddenAt),!(i<
 r||i>r&&!this.mayPreview(e,t))&&(i===r&&h(t.revision?.revision)<h(e.newest?.revision?.revision)||(r>0||i===e.complete)&&
 (e.newest=t))}refersToConversation(e){return!!e.source&&this.isConversation(e.source.timeline??"")}dropSummaries(e,t){let[
 i,r]=[Ot(e.id,t.first),Ot(e.id,t.last)];for(let n of this.batch.puts.keys())i<=n&&n<=r&&this.batch.puts.delete(n);this.batch.
-deletes.push([i,r]),e.views.fresh.summaries=_(e.views.fresh.summaries,t)}drop(e,t){if(Se(e.intervals,t).length===0)return;
+deletes.push([i,r]),e.views.fresh.summaries=_(e.views.fresh.summaries,t)}drop(e,t){if(Pe(e.intervals,t).length===0)return;
 e.intervals=_(e.intervals,t),e.blanks&&=_(e.blanks,t),e.unsummed&&=_(e.unsummed,t),e.views.void=_(e.views.void,t),this.dropSummaries(
 e,t),this.batch.deletes.push([Ze(e.id,t.first),Ze(e.id,t.last)]);let i=this.#e.get(e.id);i?.forEach((r,n)=>w(e.intervals,
 n)||i.delete(n))}isWithheld(e){return!!e.withheld&&!e.expires_at&&!this.refersToConversation(e)}#o(e,t){if(!t.withheld||
@@ -531,20 +531,20 @@ return e<=this.clusterMillis()}mutedBy({kind:e="append",timeline:t,type:i}){if(!
 "mute/")))return this.timelines.get(i.slice(5))}setToken(e){this.account.token!==e&&(this.account.token=e,this.storeAccount())}reachInbox(e){
 this.account.inboxReached=e,this.storeAccount()}setQuit(e,t){!t&&!this.account.quit?.includes(e)||(this.account.quit=(t?
 ei:Zt)(this.account.quit,e),this.storeAccount())}endRefusals(){let e=Object.keys(At);for(let t of this.timelines.values())
-e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var jd=s=>Oe(s)||!!s.adrift&&s.reason===V,Wr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
+e.some(i=>t[i])&&Object.assign(this.change(t.id),At),t.audience?.tooMany&&(this.change(t.id).audience={...t.audience,tooMany:void 0})}};var jd=s=>Se(s)||!!s.adrift&&s.reason===V,Wr=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.blocks=i;this.outbox=
 r;this.unsure=!1;this.#e=0;this.#t=""}#e;#t;load(){let{account:e,timelines:t}=this.ledger,i=this.blocks.hasFound()||this.
 outbox.operations.some(jd);for(let n of t.values())n.found=Ar(n),i||=!!n.found;let r=t.get(this.ledger.inbox);!r||r.fromNow||
-r.doubt===T.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
+r.doubt===x.Restored||(this.unsure=i,this.#e=Math.max(r.complete,e.inboxReached??0),this.#t=e.history)}adopt(){let{account:e,
 config:t,reader:i}=this.ledger,r=`${t.user}#${t.device}`;if(i!==r)return this.#i(),this.unsure=!1,e.reader=r,e.former=ei(
 e.former,i),this.ledger.storeAccount(),this.ledger.change("inbox/"+i.replace("#","/"))}ask(){if(!this.unsure||this.link.
 busy.has("identify"))return;let e={reader:this.ledger.reader,timelines:[this.ledger.inbox]};this.link.ask("identify",{list_cursors:e},
-({list_cursors:t,problem:i})=>{if(!t&&I(i))return this.link.pause(i);this.unsure=!1;let r=h(t?.cursors?.[0]?.delivered_seq_id);
+({list_cursors:t,problem:i})=>{if(!t&&q(i))return this.link.pause(i);this.unsure=!1;let r=h(t?.cursors?.[0]?.delivered_seq_id);
 r<=this.#e||ar(t?.history)!==this.#t||(this.#i(),this.ledger.reachInbox(r))})}#i(){for(let e of this.outbox.operations.filter(
 t=>this.outbox.found.has(t))){if(e.sender??=this.ledger.reader,e.state==="sent"){this.outbox.storeOperation(e);continue}
 e.maybe=!0,this.outbox.end(e,jd(e)?me:e.reason)}this.blocks.dropFound(me);for(let e of[...this.ledger.timelines.values()].
 sort((t,i)=>W(t.id,i.id)))e.found&&Lr(this.ledger,e,e.found,me)}};function Ni(s,e){return be(e)&&!e.revision?.redacted&&!e.source?.gone&&C(e.sender)!==s.config.user}function Bi(s,e){return qo(
 e,s.config.user)&&!s.blocked.has(C(e.sender))}var It={unread:0,unreadMentions:void 0,nextMention:void 0},Hr={unread:0,unreadMentions:0,
-latest:[],partial:!1};function De(s,e){s.mainLine?s.mainLine=B(e):Object.assign(s,e)}function Gr(s,e,t,i,r=e.read){u(i)<=
+latest:[],partial:!1};function we(s,e){s.mainLine?s.mainLine=B(e):Object.assign(s,e)}function Gr(s,e,t,i,r=e.read){u(i)<=
 r||!Ni(s,i)||ct(e,i)||(t.unread++,Bi(s,i)&&(t.unreadMentions=(t.unreadMentions??0)+1,t.nextMention||=u(i)))}function Yu(s,e,{
 revises:t,attributes:i}){return u(t)>e.read&&(!!e.unreadMentions||qo({attributes:i},s.config.user))}function Fd(s,e,t){let i=u(
 t);if(i===e.counted&&e.stale&&(e.uncounted=!0),!(i<=e.counted||s.isFeed(e.id))){if(i!==e.counted+1||t.revises?.redacted||
@@ -552,18 +552,18 @@ Yu(s,e,t)){e.uncounted=!0;return}e.mainLine&&={...e.mainLine},Gr(s,e,e.mainLine?
 if(r<=Math.max(e.counted,e.complete))return;e.counted=r;let n=Math.max(e.read+1,j(e)),o=f(Math.min(i,n),Math.max(i,n)-1);
 if(!$r(e,o.first,o.last))return;let[a,d]=[{...It},n<i?1:-1];for(let y of await s.read(e,o))Gr(s,e,a,y,0);let l=Math.max(
 0,t.unread+d*a.unread),c=Math.max(0,(t.unreadMentions??0)+d*(a.unreadMentions??0))||void 0,m=n<i&&a.nextMention||(t.nextMention??
-0),p=m<n?(e.mainLine??e).nextMention??0:m;De(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Nd(s,e,t){if(ct(e,
+0),p=m<n?(e.mainLine??e).nextMention??0:m;we(e,{unread:l,unreadMentions:c,nextMention:c&&p})}function Nd(s,e,t){if(ct(e,
 t))return Xu(s,e,t);if(u(t)>e.counted)return;let[i,r]=[e.mainLine??e,{...It}];Gr(s,e,r,t);let n=Math.max(0,i.unread-r.unread),
-o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;De(e,{unread:n,unreadMentions:o,nextMention:o&&i.nextMention})}
-function Xu(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===L(t));if(!r?.unread||u(t)<r.firstUnread||u(t)>r.last||
+o=Math.max(0,(i.unreadMentions??0)-(r.unreadMentions??0))||void 0;we(e,{unread:n,unreadMentions:o,nextMention:o&&i.nextMention})}
+function Xu(s,e,t){let i=e.threads,r=i.latest.find(({root:a})=>a===I(t));if(!r?.unread||u(t)<r.firstUnread||u(t)>r.last||
 !Ni(s,t))return;let n=Math.min(r.unreadMentions,Number(Bi(s,t))),o=a=>({...a,unread:Math.max(0,a.unread-1),unreadMentions:Math.
 max(0,a.unreadMentions-n)});e.threads={...o(i),latest:i.latest.map(a=>a===r?o(r):a)},i.nextMention===u(t)&&(e.threads.nextMention=
 0)}function $r(s,e,t){for(let i=e;i<=t;){let r=w(s.intervals,i)??Dr(s,i);if(!r)return!1;i=r.last+1}return!0}async function ks(s,e,t){
 let i=Math.max(e.read+1,j(e)),r=e.selections&&e.newest&&t===e.complete?Math.min(t,u(e.newest)):t;if(!$r(e,i,r))return[];
-let n={...It},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;Gr(s,e,n,a),o||=!!s.account.terms&&n.unread>d&&L(
+let n={...It},o=!1;for(let a of await s.read(e,f(i,r))){let d=n.unread;Gr(s,e,n,a),o||=!!s.account.terms&&n.unread>d&&I(
 a)>0}return[n,o]}async function Bd(s,e){if(!e.uncounted||s.isFeed(e.id))return;let t=Math.max(e.complete,e.counted),[i,r]=await ks(
 s,e,t);i?(e.threads?.unreadMentions&&i.nextMention!==e.mainLine?.nextMention&&(e.threads={...e.threads,nextMention:0},e.
-stale=!0),(!r||e.rewound||i.unread<=(e.mainLine??e).unread+t-e.counted)&&De(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.
+stale=!0),(!r||e.rewound||i.unread<=(e.mainLine??e).unread+t-e.counted)&&we(e,i),e.stale||=!!r,e.counted=t):e.stale=!0,e.
 uncounted=!1}var it={awaited:150,crowded:2e3,idle:5e3},Wd=1e3;function Hd(s){let e=2166136261;for(let t=0;t<s.length;t++)e=Math.imul(
 e^s.charCodeAt(t),16777619);return(e>>>0)%(2*Wd)-Wd}var Wi=class{constructor(){this.reportAt=1/0;this.unreported=0}};var zr=400,Vr=class s{constructor(e){this.ledger=e;this.up=!1;this.v2=!1;this.answered=!1;this.progress=new Wi;this.fencedBy=
 "";this.lastId=0;this.waiting=new Map;this.busy=new Set;this.greeted=!1;this.live=!1;this.hasState=!1;this.ahead=new Map;
@@ -579,7 +579,7 @@ async o=>{this.busy.delete(e),e==="ack read"&&this.#t(o.problem),await i(o),this
 let n=this.acceptsWithheld&&(t.sync??t.read)&&{accept_withheld:!0};return this.ledger.out.frames.push({id:String(this.lastId),
 ...t,...n}),String(this.lastId)}updateDialog(e,t,i){let{turn:r,id:n}=e,o={user:this.ledger.config.user,partial_success:!0,
 updates:[{timeline:n,...t}]};this.ask("ack read",{update_dialogs:o},async({update_dialogs:a,problem:d})=>{let l=d?.title??
-a?.failed?.[0]?.error?.reason;!a&&I(d)?this.pauseOutbox(d):e.turn===r&&(this.ledger.change(n),l?this.ledger.emit({kind:"\
+a?.failed?.[0]?.error?.reason;!a&&q(d)?this.pauseOutbox(d):e.turn===r&&(this.ledger.change(n),l?this.ledger.emit({kind:"\
 refused",timeline:n,reason:l}):e.threads&&!e.left&&this.resync(),await i(l))})}fence(){let{account:e,out:{frames:[t]}}=this.
 ledger;if(!this.v2||!t||this.fencedBy===e.history)return;this.fencedBy=e.history;let i=dr(e);i&&(t.history=i)}reportWithin(e){
 this.progress.reportAt=Math.min(this.progress.reportAt,this.ledger.now+e)}reportAround(e){this.reportWithin(e+this.#e)}spread(){
@@ -588,12 +588,12 @@ greeted&&=e?.title!=="HISTORY_CHANGED",this.pause(e)}pause(e){if(!(e?.title===Pt
 title==="WITHHELD"&&!this.acceptsWithheld){this.acceptsWithheld=!0;return}this.pausedUntil=Math.max(this.pausedUntil,this.
 ledger.now+(e?.retry_after_millis||1e3))}}pauseOutbox(e){if(e?.title!=="RATE_LIMITED"&&e?.title!=="CHECK_UNAVAILABLE")return this.
 pause(e);let t=this.ledger.now+(e.retry_after_millis||1e3);this.outboxPausedUntil=Math.max(this.outboxPausedUntil,t)}failedFor(e,t){
-if(t?.title==="DIVERGED")se(e);else if(t?.title==="HISTORY_CHANGED"||I(t))this.recover(t);else return this.ledger.emit({
+if(t?.title==="DIVERGED")se(e);else if(t?.title==="HISTORY_CHANGED"||q(t))this.recover(t);else return this.ledger.emit({
 kind:"refused",timeline:e.id,reason:t?.title??""}),!0;return!1}relist(){this.ledger.setToken(),this.listed=!1}resync(){this.
 changed=!0}setMissed(e){e&&this.relist(),!!this.ledger.account.missed!==e&&(this.ledger.account.missed=e,this.ledger.storeAccount())}setForgotten(e,t){
 let i=this.ledger.account.forgotten??[];t!==i.includes(e)&&(t?i.length<ia?this.ledger.account.forgotten=[...i,e]:this.relist():
 this.ledger.account.forgotten=i.filter(r=>r!==e),this.ledger.storeAccount())}unfollow(e){e.subscribed&&this.up&&this.unfollowed.
-push(e.id),e.subscribed=!1}};var Ce=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function xs(s,e,t){return Ce(s,e)&&!q(e)&&t-
+push(e.id),e.subscribed=!1}};var Ce=(s,e)=>!!s.config.maxBehind&&(s.isConversation(e.id)||e.id===s.inbox);function xs(s,e,t){return Ce(s,e)&&!A(e)&&t-
 e.complete>s.config.maxBehind}function Gd(s,e){return e.priority===k.Background||e.subscribed||e.probed||s.isFeed(e.id)?
 !1:e.complete===0||!!e.joinedMillis||Ce(s,e)}var Zu=100;function $d(s,e){let t=h(e.last_seq_id);return D(e.last_server_time)<s.joinedMillis?t:Math.max(0,t-Zu)}function Kr(s){
 let e=String(s??"").replace("PARTICIPANT_ROLE_","").toLowerCase();return e&&e!=="unspecified"?e:void 0}var Ts=(s="")=>/^\d{1,15}$/.
@@ -614,15 +614,15 @@ l):0;return Math.max(0,Jr(n,l)+c)},[a,d]=[o("unread"),o("unreadMentions")];if(e.
 a,e.unreadMentions=(i.unreadMentions??0)+d||void 0,e.nextMention=i.nextMention,d>0){let l=Math.min(...n.filter(m=>m.unreadMentions).
 map(m=>m.nextMention),e.announced),c=d===t.unreadMentions&&t.nextMention;e.nextMention=c||Math.min(l,i.nextMention||l)}JSON.
 stringify(n)!==JSON.stringify(e.unreadThreads)&&(e.unreadThreads=n)}async#e(e,t,i){if(i>=t.last)return;let r=f(Math.max(
-i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Se(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
+i+1,t.firstUnread),t.last);if(i<t.firstUnread&&Pe(e.blanks??[],r).length===0)return t;let n={tag:ce(t.root)},o=await this.
 index.readBack(e,n,r,1/0,1/0);if(o.next>=r.first)return t;let a=o.messages.filter(l=>Ni(this.ledger,l)),d=a.filter(l=>Bi(
 this.ledger,l));return{...t,unread:a.length,firstUnread:u(a[0]),unreadMentions:d.length,nextMention:u(d[0])}}listThreads(e){
 let{turn:t}=e,i={user:this.ledger.config.user,timeline:e.id,page_size:zd};this.link.ask("count",{list_threads:i},({list_threads:r,
-problem:n})=>{if(!r&&I(n))return this.link.pause(n);if(e.turn!==t||!e.threads)return;let o={...e.threads,partial:!1};r&&
+problem:n})=>{if(!r&&q(n))return this.link.pause(n);if(e.turn!==t||!e.threads)return;let o={...e.threads,partial:!1};r&&
 (o.latest=Kd(e.id,r.threads)),r&&!r.next_page_token&&(o.unread=Jr(o.latest,"unread"),o.unreadMentions=Jr(o.latest,"unrea\
 dMentions"),e.stale||=o.unread!==e.threads.unread||o.unreadMentions!==e.threads.unreadMentions),this.ledger.change(e.id).
 threads=o})}maySendFollows(e){return!e.unsettable&&!this.link.awaitsSync()&&!this.outbox.operations.some(t=>t.timeline===
-e.id&&(Oe(t)||t.state==="sending")&&Jt(e,L(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,es),i=r=>t.filter(n=>n.
+e.id&&(Se(t)||t.state==="sending")&&Jt(e,I(t))===!1)}sendFollows(e){let t=e.unsentFollows.slice(0,es),i=r=>t.filter(n=>n.
 following===r).map(n=>String(n.root));this.link.attempt(e,{follows:t}),this.link.updateDialog(e,{follow_threads:i(!0),leave_threads:i(
 !1)},async r=>{if(r==="PERMISSION_DENIED"){e.unsettable=!0;return}for(let{root:n,following:o}of r?[]:t)o||Ur(e,n,e.announced),
 await this.index.changeSummary(e,n,a=>a.following=o);Qt(e,n=>!t.some(({root:o,following:a})=>o===n.root&&a===n.following)),
@@ -631,45 +631,46 @@ for(let i of this.#e.size>0?t:e.keys()){let r=e.get(i);this.#e.delete(i),r&&(thi
 overtaken=!1)}this.shown.clear(),t.clear()}show(e){if(!this.shown.has(e))return this.shown.add(e),this.#e.get(e)}end({changedSinceList:e},t){
 let i=t?this.#e.keys():new Set([...this.#t,...e]);return this.#t.clear(),[...i].filter(r=>this.#e.has(r)&&!this.shown.has(
 r)).sort(W)}};var Jd=64,Xr={with_previews:!0,max_bytes:262144},Qd=(s,e)=>JSON.stringify(s)===JSON.stringify(e),eh=s=>s.left&&s.doubt===
-T.Restored&&!s.leftAt,Yr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
+x.Restored&&!s.leftAt,Yr=class{constructor(e,t,i,r,n,o,a){this.ledger=e;this.link=t;this.outbox=i;this.restore=r;this.resets=
 n;this.stream=o;this.marks=a;this.pageToken="";this.roll=new _s;this.#e=Jd}#e;reset(){this.pageToken="",this.roll=new _s,
 this.#e=Jd}async#t(e,t,i=0){let r=h(t.last_seq_id);if(e.left)return;if(e.probed=!0,r<i&&se(e),this.ledger.account.missed&&
 Ui(e)&&!this.ledger.isFeed(e.id)&&Ge(e,r),e.joinedMillis&&this.link.hasWholeInbox()&&await this.stream.placeJoined(e,$d(
-e,t)),e.fromNow&&this.ledger.withContent().length===0&&(e.beforeContent=r),q(e)){e.doubt===T.Suspected&&r>=i&&!e.joinedMillis&&
-!this.ledger.isFeed(e.id)&&(e.stale=!0,await this.#s(e,t));return}if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(
-e,h(t.first_seq_id)),(xs(this.ledger,e,r)||this.link.live)&&(e.announced=Math.max(e.announced,r));return}e.announced=Math.
-max(e.announced,r);let n=xs(this.ledger,e,r)&&!this.link.catchesUp();(e.activityMillis===0||n)&&(e.activityMillis=D(t.last_server_time)),
-await this.#o(e,t),e.left||await this.#i(e,t)}async#i(e,t){let i=h(t.last_seq_id),r=h(t.read_seq_id),n=Math.max(h(t.first_seq_id),
-h(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&r<e.read&&(e.read=e.readAcked=r,e.movedBack=!0),!e.overtaken&&e.role&&
-!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<e.read||!!e.rewound||!!e.cleared;e.stale=e.overtaken||i<e.complete||
-o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.#s(e,t)}async#s(e,t){let i=h(t.last_seq_id),r=h(t.read_seq_id),
-n=Math.max(h(t.first_seq_id),h(t.floor_seq_id));await this.marks.takeMarks(e,r,n);let o=Math.max(0,h(t.unread)-(e.threads?.
-unread??0)),a=Math.max(0,h(t.unread_mentions)-(e.threads?.unreadMentions??0))||void 0,d=h(t.next_mention_seq_id);if(e.stale)
-return Ud(this.ledger,e,{unread:o,unreadMentions:a,nextMention:d},Math.max(r+1,n),i);let[l,c]=await ks(this.ledger,e,i);
-e.threads&&={...e.threads,nextMention:d};let m=l&&!(c&&l.unread>=o);m&&(e.threads||j(e)>e.floor||e.blanks?.length)?De(e,
-l):(De(e,{unread:o,unreadMentions:a,nextMention:a&&d}),m&&l.unread!==o&&!e.unackable&&se(e)),e.counted=i,e.uncounted=!1}beginList(){
-this.link.listed=!0,this.pageToken="",this.link.ahead.clear(),this.roll.begin(this.ledger)}async takeListed(e){let t=e.timeline??
-"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&i!==void 0)){if(r??=await this.ledger.create(t,h(e.last_seq_id)),
-r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.resets.readmit(r),r.overtaken=!1}this.ledger.account.missed&&Object.
-assign(r,At),r.listed=!0,na(r,e.threads),Dt(r),await this.#t(r,e,i)}}takeUnlisted(e,t){if((eh(e)||this.ledger.account.missed&&
-(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(e,e.complete+1),e.left||this.ledger.isFeed(e.id)){e.listed=!1;return}
-if(e.stale=!0,e.role&&e.overtaken)return this.link.relist();e.listed=!1,e.threads&&={...e.threads,...Hr},e.role||na(e);let i=this.
-ledger.account.missed||e.doubt===T.Restored;i||=t&&e.refused&&this.outbox.awaitsEcho(e),i||=t&&e.doubt!==T.NoDoubt,(e.role&&
-(t||i)||i&&this.ledger.isConversation(e.id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){
-this.link.listed&&(await this.restore.leaveAgain(),this.link.setMissed(!1),!this.ledger.account.listed&&(this.ledger.account.
-listed=!0,this.ledger.storeAccount()))}#n(e,t){if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.link.pause(
-t);this.#e=Math.floor(((e.timelines?.length??0)+2)/4)}askCursors(e){let t=e.slice(0,zr),i=this.link.greeted&&this.#e>0,r=i&&
-t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),r&&(t=t.slice(0,this.#e));let n=th(t),o=qi(t),a={reader:this.ledger.config.
-user,timelines:[...n.keys()],...r&&Xr};this.link.ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)
-return this.#n(a,l);this.resets.takeHistory(d.history),this.link.greeted=!0;for(let c of d.cursors??[])o(c.timeline)&&await this.#t(
-this.ledger.change(c.timeline),c,n.get(c.timeline));for(let{timeline:c}of d.failed??[])o(c)&&await this.#r(this.ledger.change(
-c),n.get(c))})}async#r(e,t){e.probed=!0,await this.stream.placeJoined(e,0),t>0||e.unaccounted?se(e):e.stale=!1}async#o(e,t){
-if(!t.preview)return;let i=t.preview.newest?Vt(t.preview.newest):void 0,r=Object.keys(t.preview.attributes??{}).length>0?
-t.preview.attributes:void 0;if(Qd(e.attributes,r)||(e.attributes=r),e.timerSeconds=ui(e),e.unseen=e.overtaken||h(t.last_seq_id)<
-e.complete,e.unseen)return;e.previewed=h(t.last_seq_id),e.activityMillis=Math.max(e.activityMillis,D(i?.server_time));let n=i&&
-e.announced>e.previewed?await this.ledger.shown(e,h(i.seq_id)):void 0,o=n?.revision?.redacted&&h(n.revision.seq_id)>e.previewed?
-Vt(n):i;Qd(e.newest,o)||(e.newest=o),o&&await this.stream.recallLate(e,o),this.link.hasState&&await this.stream.takeRole(
-e,t)}};function th(s){for(let e of s)e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}function Yd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
+e,t)),e.fromNow&&this.ledger.withContent().length===0&&(e.beforeContent=r),A(e)){e.doubt===x.Suspected&&r>=i&&!e.joinedMillis&&
+!this.ledger.isFeed(e.id)&&(e.stale=!0,e.nextFloor=Math.max(h(t.first_seq_id),h(t.floor_seq_id)),await this.#s(e,t));return}
+if(this.ledger.isFeed(e.id)){await this.stream.raiseFloor(e,h(t.first_seq_id)),(xs(this.ledger,e,r)||this.link.live)&&(e.
+announced=Math.max(e.announced,r));return}e.announced=Math.max(e.announced,r);let n=xs(this.ledger,e,r)&&!this.link.catchesUp();
+(e.activityMillis===0||n)&&(e.activityMillis=D(t.last_server_time)),await this.#o(e,t),e.left||await this.#i(e,t)}async#i(e,t){
+let i=h(t.last_seq_id),r=h(t.read_seq_id),n=Math.max(h(t.first_seq_id),h(t.floor_seq_id));!e.overtaken&&e.readAcked>=e.read&&
+r<e.read&&(e.read=e.readAcked=r,e.movedBack=!0),!e.overtaken&&e.role&&!e.cleared&&n>0&&(e.floor=Math.min(e.floor,n));let o=r<
+e.read||!!e.rewound||!!e.cleared;e.stale=e.overtaken||i<e.complete||o&&!e.unackable,e.stale||=e.unseen&&this.#e>0,await this.#s(
+e,t)}async#s(e,t){let i=h(t.last_seq_id),r=h(t.read_seq_id),n=Math.max(h(t.first_seq_id),h(t.floor_seq_id));await this.marks.
+takeMarks(e,r,A(e)?0:n);let o=Math.max(0,h(t.unread)-(e.threads?.unread??0)),a=Math.max(0,h(t.unread_mentions)-(e.threads?.
+unreadMentions??0))||void 0,d=h(t.next_mention_seq_id);if(e.stale)return Ud(this.ledger,e,{unread:o,unreadMentions:a,nextMention:d},
+Math.max(r+1,n),i);let[l,c]=await ks(this.ledger,e,i);e.threads&&={...e.threads,nextMention:d};let m=l&&!(c&&l.unread>=o);
+m&&(e.threads||j(e)>e.floor||e.blanks?.length)?we(e,l):(we(e,{unread:o,unreadMentions:a,nextMention:a&&d}),m&&l.unread!==
+o&&!e.unackable&&se(e)),e.counted=i,e.uncounted=!1}beginList(){this.link.listed=!0,this.pageToken="",this.link.ahead.clear(),
+this.roll.begin(this.ledger)}async takeListed(e){let t=e.timeline??"",i=this.roll.show(t),r=this.ledger.change(t);if(!(!r&&
+i!==void 0)){if(r??=await this.ledger.create(t,h(e.last_seq_id)),r.left){if(r.overtaken)return;r.returned||=!r.leftAt,this.
+resets.readmit(r),r.overtaken=!1}this.ledger.account.missed&&Object.assign(r,At),r.listed=!0,na(r,e.threads),Dt(r),await this.#t(
+r,e,i)}}takeUnlisted(e,t){if((eh(e)||this.ledger.account.missed&&(e.left||e.role||this.ledger.isConversation(e.id)))&&Ge(
+e,e.complete+1),e.left||this.ledger.isFeed(e.id)){e.listed=!1;return}if(e.stale=!0,e.role&&e.overtaken)return this.link.
+relist();e.listed=!1,e.threads&&={...e.threads,...Hr},e.role||na(e);let i=this.ledger.account.missed||e.doubt===x.Restored;
+i||=t&&e.refused&&this.outbox.awaitsEcho(e),i||=t&&e.doubt!==x.NoDoubt,(e.role&&(t||i)||i&&this.ledger.isConversation(e.
+id)&&e.announced>0)&&(e.unaccounted=!0,e.unseen=!0,e.refused=!1)}async endList(){this.link.listed&&(await this.restore.leaveAgain(),
+this.link.setMissed(!1),!this.ledger.account.listed&&(this.ledger.account.listed=!0,this.ledger.storeAccount()))}#n(e,t){
+if(!e.with_previews||t?.title!=="INVALID_ARGUMENT")return this.link.pause(t);this.#e=Math.floor(((e.timelines?.length??0)+
+2)/4)}askCursors(e){let t=e.slice(0,zr),i=this.link.greeted&&this.#e>0,r=i&&t[0].unseen;i&&(t=t.filter(d=>d.unseen===r)),
+r&&(t=t.slice(0,this.#e));let n=th(t),o=qi(t),a={reader:this.ledger.config.user,timelines:[...n.keys()],...r&&Xr};this.link.
+ask("count",{list_cursors:a},async({list_cursors:d,problem:l})=>{if(!d)return this.#n(a,l);this.resets.takeHistory(d.history),
+this.link.greeted=!0;for(let c of d.cursors??[])o(c.timeline)&&await this.#t(this.ledger.change(c.timeline),c,n.get(c.timeline));
+for(let{timeline:c}of d.failed??[])o(c)&&await this.#r(this.ledger.change(c),n.get(c))})}async#r(e,t){e.probed=!0,await this.
+stream.placeJoined(e,0),t>0||e.unaccounted?se(e):e.stale=!1}async#o(e,t){if(!t.preview)return;let i=t.preview.newest?Vt(
+t.preview.newest):void 0,r=Object.keys(t.preview.attributes??{}).length>0?t.preview.attributes:void 0;if(Qd(e.attributes,
+r)||(e.attributes=r),e.timerSeconds=ui(e),e.unseen=e.overtaken||h(t.last_seq_id)<e.complete,e.unseen)return;e.previewed=
+h(t.last_seq_id),e.activityMillis=Math.max(e.activityMillis,D(i?.server_time));let n=i&&e.announced>e.previewed?await this.
+ledger.shown(e,h(i.seq_id)):void 0,o=n?.revision?.redacted&&h(n.revision.seq_id)>e.previewed?Vt(n):i;Qd(e.newest,o)||(e.
+newest=o),o&&await this.stream.recallLate(e,o),this.link.hasState&&await this.stream.takeRole(e,t)}};function th(s){for(let e of s)
+e.overtaken=!1;return new Map(s.map(e=>[e.id,e.announced]))}function Yd(s,e,t){if(!s?.dialog?.exists)return!1;let{rewound:i,read:r}=s,n=!1;if(e.settingsVersion>(s.dialog.settingsVersion??
 0)){let{unreadFrom:o,...a}=s.attempted??{};n=Er(s,ih(s.dialog,e,a),e),s.attempted=B({unreadFrom:o}),s.read>s.readAcked&&
 !s.freshRead&&Er(s,{settings:{markedUnread:!1}})}return e.rewinds>(s.dialog.rewinds??0)&&sh(s,t),n||!!i&&s.read>r}function ih(s,e,t){
 let{settings:i={}}=t,r=c=>(s[c]||0)!==(e[c]||0),n=c=>s.attributes?.[c]===e.attributes?.[c],o=Object.keys({...s.attributes,
@@ -685,7 +686,7 @@ r;this.resets=n;this.cursors=o}#e={};get synced(){return!!this.#e.synced}isCurre
 link;return e&&t&&!this.cursors.pageToken&&!i.has("count")&&!r}beginListing(){this.cursors.reset(),Xd(this.ledger,this.link);
 for(let r of this.ledger.timelines.values())r.unseen||=r.stale;this.ledger.account.forgotten?.length&&this.link.relist();
 let{token:e,inboxMillis:t=0}=this.ledger.account,i=!e||Math.abs(this.ledger.now-t)>=oh;this.#e={probes:i,inboxAsked:i,inboxFrom:this.#t.
-complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===T.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
+complete},this.link.hasState=this.#t.fromNow||this.#t.doubt===x.Restored}get#t(){return this.ledger.timelines.get(this.ledger.
 inbox)}greet(){if(!this.link.hasState)return this.#s(nh);this.link.greeted=!1,this.#e.inboxAsked=!0,this.cursors.askCursors(
 [this.#t])}prepare(){if(!this.link.busy.has("count")){if(!this.link.hasState)return this.#s(Xr.max_bytes);!this.#e.probes||
 this.#t.probed||(this.#t.unseen=!1,this.cursors.askCursors([this.#t]))}}holdsInbox(e){return e===this.#t&&Ce(this.ledger,
@@ -695,8 +696,8 @@ let{inboxAsked:e,syncAt:t=0}=this.#e,i=this.link.listed&&!this.cursors.pageToken
 (!this.ledger.account.token&&!e?this.greet():i&&this.ledger.now<t?this.ledger.wakeAt(t):this.#s(Xr.max_bytes))}#s(e){let t=!this.
 link.listed||!this.cursors.pageToken;t&&(this.cursors.beginList(),this.link.changed=!1,this.#e.syncAt=this.ledger.now+rh);
 let i={user:this.ledger.config.user,sync_token:this.cursors.pageToken||this.ledger.account.token,with_previews:!0,max_bytes:e};
-this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>r?this.#n(r,t):(this.link.listed&&=!t,I(n)||this.link.
-relist(),this.link.pause(n)))}async#n(e,t){if(this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===T.
+this.link.ask("count",{sync_dialogs:i},({sync_dialogs:r,problem:n})=>r?this.#n(r,t):(this.link.listed&&=!t,q(n)||this.link.
+relist(),this.link.pause(n)))}async#n(e,t){if(this.resets.takeHistory(e.history),this.link.hasState||=this.#t.doubt===x.
 Restored,this.link.blocksVersion=h(e.blocks_version),e.from_start&&this.ledger.account.token&&(this.ledger.setToken(),this.
 ledger.endRefusals()),!this.link.listed||this.link.greeted||!this.blocks.isOutdated())return this.#r(e,t);this.blocks.list(
 "count",()=>(this.link.listed&&=!this.blocks.isOutdated(),this.#r(e,t)))}async#r(e,t){let i=!this.link.hasState||!this.#e.
@@ -712,16 +713,17 @@ has(i.id)&&!this.link.ahead.get(i.id);!this.ledger.account.token&&r&&this.#o(i.i
 this.#i(t),this.link.hasState=!0}if(this.link.paged=!0,!this.#e.repeats)return this.#l(e);this.#e.repeats=this.link.listed=
 this.#t.probed=!1,this.#e.probes=this.#e.inboxAsked=!0}async review(){for(let e of[...this.ledger.touched].sort((t,i)=>W(
 t.id,i.id))){if(!this.link.ahead.has(e.id)||!this.ledger.timelines.has(e.id)||e.left)continue;let t=this.link.ahead.get(
-e.id);t?(e.overtaken=!0,await this.#d(t),e.joinedMillis||this.link.ahead.delete(e.id)):(e.listed=e.uncounted=!1,e.counted=
-Math.max(e.counted,e.complete),De(e,{unread:0,unreadMentions:void 0,nextMention:void 0}))}}async#d(e){let t=ah(e);this.outbox.
+e.id);t?(e.overtaken=!0,!e.joinedMillis&&!A(e)&&h(t.last_seq_id)>Math.max(e.counted,e.complete)&&we(e,{unread:0,unreadMentions:void 0,
+nextMention:void 0}),await this.#d(t),e.joinedMillis||this.link.ahead.delete(e.id)):(e.listed=e.uncounted=!1,e.counted=Math.
+max(e.counted,e.complete),we(e,{unread:0,unreadMentions:void 0,nextMention:void 0}))}}async#d(e){let t=ah(e);this.outbox.
 takeJoin(e.timeline,D(e.joined_at)),this.link.awaitsSync()&&Yd(this.ledger.change(e.timeline),t,h(e.read_seq_id))&&this.
-ledger.emit({kind:"refused",timeline:e.timeline,reason:Me}),await this.cursors.takeListed({...e,last_server_time:e.active_at,
+ledger.emit({kind:"refused",timeline:e.timeline,reason:Oe}),await this.cursors.takeListed({...e,last_server_time:e.active_at,
 preview:{...e.preview,role:e.role}});let i=this.ledger.change(e.timeline);this.link.setForgotten(e.timeline??"",!i),i&&(i.
 movedBack||=(t.rewinds??0)>(i.dialog?.rewinds??0),i.dialog=t,i.channel=e.channel||void 0,i.quietReactions=e.quiet_reactions||
 void 0,i.reactionKeys=e.reaction_limits?.keys?.length?e.reaction_limits.keys:void 0,i.reactionsPerUser=e.reaction_limits?.
-per_user||void 0,!i.hiding&&i.doubt!==T.Restored&&(i.hiddenAt=i.dialog.hiddenBefore||void 0,h(e.last_seq_id)>=i.complete&&
+per_user||void 0,!i.hiding&&i.doubt!==x.Restored&&(i.hiddenAt=i.dialog.hiddenBefore||void 0,h(e.last_seq_id)>=i.complete&&
 (i.revived=void 0)),e.hidden&&(i.hiddenTo=h(e.last_seq_id)),!e.hidden&&i.dialog.hiddenBefore>(i.revived??0)&&(i.revived=
-i.dialog.hiddenBefore),(h(e.last_seq_id)>=i.complete||i.doubt===T.Restored)&&(i.activityMillis=D(e.active_at)),q(i)?i.stale=
+i.dialog.hiddenBefore),(h(e.last_seq_id)>=i.complete||i.doubt===x.Restored)&&(i.activityMillis=D(e.active_at)),A(i)?i.stale=
 i.unseen=!0:this.link.v2&&!i.left&&i.complete===h(e.last_seq_id)&&(i.digest||=dh(e)))}async#l(e){let{synced:t,inboxAsked:i}=this.#e;
 for(let r of this.cursors.roll.end(this.ledger,!this.ledger.account.token||!t)){let n=this.ledger.timelines.get(r);if(!n)
 continue;let o=r===this.ledger.settings&&n.priority>k.Background;if(this.ledger.isSynced(n)&&n.left&&!n.overtaken?this.resets.
@@ -730,7 +732,7 @@ ledger.change(r).dialog=void 0,this.cursors.takeUnlisted(n,!t)),!this.link.liste
 this.ledger.now,this.ledger.storeAccount()),this.cursors.pageToken="",this.#e.synced=!0,this.#e.inboxAsked=!1,this.link.
 compared=!0,await this.cursors.endList(),this.ledger.setToken(e)}takeDialogsChanged({access:e}){this.link.resync(),e&&(this.
 link.grants++,this.ledger.endRefusals())}mayList(){return this.ledger.account.restored?this.link.hasWholeInbox()&&(this.#t.
-doubt===T.NoDoubt||this.#t.refused):!0}};function ah(s){return B({exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),
+doubt===x.NoDoubt||this.#t.refused):!0}};function ah(s){return B({exists:!0,muted:s.muted,mutedUntilMillis:D(s.muted_until),
 pinned:s.pinned,markedUnread:s.marked_unread,attributes:s.attributes,hiddenBefore:h(s.hidden_before_seq_id),timed:!!s.muted_until||
 void 0,direct:s.direct||void 0,notificationLevel:s.notification_level&&ci.find(e=>fs[e]===s.notification_level),joinedMillis:D(
 s.joined_at),settingsVersion:h(s.settings_version),rewinds:h(s.rewinds)})}function dh({digest:s,preview:e,last_seq_id:t}){
@@ -747,7 +749,7 @@ kind!=="edit"||!ge(t)?e.expiresMillis:e.target<=(t.expired??0)?Li(e.expiresMilli
 ft(t,this.ledger.clusterMillis(e.sinceMillis))}async#s(e){if(e.expiryDue=1/0,this.#n(e),e.expired&&!e.withheld.until&&!this.
 ledger.hasPassed(ft(e,e.expiredMillis))&&(this.ledger.change(e.id),e.expired=e.expiredMillis=void 0,e.stale=e.unseen=!0,
 Oi(e)),!ge(e))return;await this.#o(e);let t;for await(let i of this.ledger.walk(e,1)){if(!this.#t(e,i))break;t=i}e.newest&&
-this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,De(e,It)),t&&this.#r(e,u(t),D(t.server_time))}#n(e){
+this.#t(e,e.newest)&&(u(e.newest)>u(t)&&(t=e.newest),e.newest=void 0,we(e,It)),t&&this.#r(e,u(t),D(t.server_time))}#n(e){
 let t=e.withheld;t.last>0&&(u(e.newest)<=t.last&&(e.newest=void 0),this.#r(e,t.last,t.millis),t.last=0),this.ledger.hasPassed(
 t.until)&&(t.until=void 0,this.ledger.change(e.id)),e.expiryDue=Math.min(e.expiryDue,t.until??1/0)}#r(e,t,i){let r=f(1,t);
 this.ledger.drop(this.ledger.change(e.id),r),e.wanted=_(e.wanted,r),!(r.last<j(e))&&(this.ledger.emit({kind:"expired",timeline:e.
@@ -774,7 +776,7 @@ intervals}};var Hi=s=>Rt(s)===wi&&s.priority!==k.OnScreen&&(!!s.channel&&s.liste
 ds,wi].map(e=>s.filter(t=>Rt(t)===e)).filter(e=>e.length>0);var ti=s=>s.announced-s.complete,rn=class{constructor(e,t){this.ledger=e;this.link=t}awaitsList(e){let t=this.link.catchesUp()&&
 Ce(this.ledger,e)&&this.link.awaitsSync(),i=e.channel&&!Ce(this.ledger,e);return e.priority===k.Background&&(t||!i&&!this.
 link.hasWholeInbox())&&Et(e).length===0}allot(e){let{maxBehind:t=0}=this.ledger.config,i=[];for(let n of e){let o=this.link.
-catchesUp()&&Ce(this.ledger,n)&&!q(n)&&!n.refused&&ti(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
+catchesUp()&&Ce(this.ledger,n)&&!A(n)&&!n.refused&&ti(n)>0;(!o||n.allowance&&n.allowance.last<=n.complete)&&(n.allowance=
 void 0),!(!o||n.allowance||this.awaitsList(n))&&(n.priority===k.Background?i.push(n):ti(n)>t&&this.#e(n,t))}if(i.reduce(
 (n,o)=>n+ti(o),0)<=t)return;let r=t;for(let n of sn(i.sort((o,a)=>ti(o)-ti(a))))for(let[o,a]of n.entries()){let d=Math.min(
 ti(a),Math.floor(r/(n.length-o)));r-=d,this.#e(a,Math.min(Math.max(1,d+a.brought),t))}}#e(e,t){e.allowance={last:e.announced,
@@ -802,14 +804,14 @@ e)}}async#s({t:e,after:t,stored:i},{messages:r=[],caught_up:n={}}){if(e.complete
 id!==this.ledger.inbox&&this.ledger.drop(e,f(i+1)),await this.catchUps.take(e,r,n);let o=e.allowance,a=r.filter(d=>be(d)&&
 u(d)<=e.complete).length;o?.messages&&(o.messages=n.skipped?0:Math.max(1,o.messages-a))}async#n(e,t,i){this.resets.takeHistory(
 i.history);let r=new Map(i.timelines?.map(n=>[n.timeline?.timeline,n]));for(let n of e){let{t:o}=n;if(!t(o.id))continue;
-let a=r.get(o.id),d=this.ledger.change(o.id).floor;if(q(o))continue;if(await this.stream.raiseFloor(o,Math.max(h(a?.timeline?.
+let a=r.get(o.id),d=this.ledger.change(o.id).floor;if(A(o))continue;if(await this.stream.raiseFloor(o,Math.max(h(a?.timeline?.
 first_seq_id),h(a?.cursor?.floor_seq_id))),u(a?.caught_up)>n.after){await this.#s(n,a);continue}let l=a?.messages??[];await this.
 stream.fill(o,l,a?.previous_digest);for(let c of l)await this.stream.take(o,{message:c});l.length===0&&o.floor===d&&!(a??
 i).has_more&&se(o)}for(let{t:n}of e)this.holes.endPull(n)}};var bh=256,il=32,sl=8,yh=1e3,an=class{constructor(e,t,i){this.ledger=e;this.link=t;this.channels=i}#e=new Set;#t=0;#i;reset(){
 this.#e.clear(),this.#t=0,this.#i=void 0}opens({id:e,priority:t}){let i=t===k.OnScreen&&this.ledger.isConversation(e)&&!this.
 ledger.isFeed(e);return this.link.v2&&i&&(this.#e.has(e)||this.#e.size<il)}lacks(e){let t=e.priority===k.Background;return e.
 unfollowable||e.allowance||t&&!this.channels.has(e)||Hi(e)?!1:e.subscribed?this.#e.has(e.id)!==this.opens(e)||e.unwatched!==
-t||e.withoutReactions!==this.#s(e):!t||!this.link.awaitsSync()&&!q(e)&&e.announced<=e.complete}#s(e){return!!e.quietReactions&&
+t||e.withoutReactions!==this.#s(e):!t||!this.link.awaitsSync()&&!A(e)&&e.announced<=e.complete}#s(e){return!!e.quietReactions&&
 this.link.catchesUp()&&(e.priority!==k.OnScreen||this.opens(e))}#n(e){e.views.owedTo>e.views.toldTo&&ut(e),e.views.owedTo=
 0,e.withoutReactions=this.#s(e),e.unwatched=e.priority===k.Background,e.getsCounts=e.withoutReactions&&this.#e.has(e.id);
 let t=e.fromNow?0:e.complete;return{timeline:e.id,after_seq_id:String(t),newest:e.fromNow,digest:t?e.digest:"",...e.withoutReactions&&
@@ -833,15 +835,15 @@ let i=e.selections??[],r=a=>a.tag&&this.ledger.now-a.fetchedMillis>wh,n=i.slice(
 t.tag&&e.views.fresh.tags.delete(a);let o=i.filter(a=>!n.includes(a)&&!zt(a,t));e.selections=[...o,{...t,fetchedMillis:this.
 ledger.now}]}async noteTags(e,t){if(this.ledger.isFeed(e.id))return;let i=R(u(t));w(e.untold,i.first)||(e.views.fresh.summaries=
 O(e.views.fresh.summaries,i)),e.untold=_(e.untold,f(1,i.last)),e.threads&&!Bi(this.ledger,t)&&(e.views.fresh.replies=O(e.
-views.fresh.replies,i)),Cr(e,t),He(e,n=>!n.tag||cs(n,t)?n.gaps:O(n.gaps,i)),L(t)&&!t.revision?.redacted&&await this.#e(e,
-L(t),u(t));let r=H(t);r&&ea(e,i),r&&C(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),xi(t)&&await this.#t(
+views.fresh.replies,i)),Cr(e,t),He(e,n=>!n.tag||cs(n,t)?n.gaps:O(n.gaps,i)),I(t)&&!t.revision?.redacted&&await this.#e(e,
+I(t),u(t));let r=H(t);r&&ea(e,i),r&&C(t.sender)===this.ledger.config.user&&await this.#i(e,u(t),r),xi(t)&&await this.#t(
 e,t)}async#e(e,t,i){let r=await this.ledger.get(e,t);r&&!r.expires_at||(e.views.replied=O(e.views.replied,R(t)),He(e,n=>n.
 tag?n.gaps:_(n.gaps,R(t))),await this.changeSummary(e,t,({at:n,replies:o})=>{i<=n||((o.count===0||ve(r))&&(e.views.reacted=
 i),o.count++,o.last=i)}))}noteCrossed(e,t){if(this.ledger.isFeed(e.id))return;e.subscribed&&e.getsCounts?e.views.owedTo=
 t.last:ut(e),ea(e,t);let{fresh:i}=e.views;i.summaries=O(i.summaries,t),i.replies=O(i.replies,t),this.storeSelection(e,ie(
 e,{})),He(e,r=>r.withoutReplies?r.gaps:O(r.gaps,t))}takeReactions(e,t,i){return this.changeSummary(e,u(t),r=>{i<=r.at||(r.
 reactions=(t.reactions??[]).map(({key:n="",count:o})=>({key:n,count:h(o),own:r.reactions.some(a=>a.own&&a.key===n)})),r.
-toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,L(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
+toldAt=i)})}noteBlank(e,t){return this.changeSummary(e,I(t),({replies:i})=>{i.count===0||u(t)>i.last||t.revision?.redacted||
 (i.count--,i.unread>0&&u(t)>=i.firstUnread&&C(t.sender)!==this.ledger.config.user&&i.unread--)})}async#t(e,{revises:t,...i}){
 let r=R(u(t));e.views.unrevised=_(e.views.unrevised,r);let n=a=>zt(a,{})||!cs(a,i)||t.expired;He(e,a=>n(a)?a.gaps:_(a.gaps,
 r));let o=await this.ledger.get(e,r.first);(!o||Ii(o)||h(o.revision?.revision)+1!==h(t.revision))&&Oi(e),Cr(e,o),Cr(e,i)}readSummaries(e,{
@@ -855,27 +857,27 @@ R(l)),e.unsummed&&=_(e.unsummed,R(l))),w(o.replies,l)&&(n.replies=O(n.replies,R(
 []).map(y=>({key:y.key,count:h(y.count),own:!!y.own})),m=Ms(l.replies),{following:p}=l;await this.changeSummary(e,u(l),y=>Object.
 assign(y,{at:r,reactions:c,replies:m,following:p}))}}}readBack(e,t,i,r,n){return this.#s(e,t,i,r,n,-1)}readForward(e,t,i,r,n){
 return this.#s(e,t,i,r,n,1)}async#s(e,t,i,r,n,o){let a=o>0,d=a?i.first:i.last,l={messages:[],next:d,lacks:r,passed:0,uncounted:0,
-void:[],reactions:[]},{gaps:c}=ie(e,t),m=ie(e,{}).gaps,p=new Map,y=new Set,x=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
+void:[],reactions:[]},{gaps:c}=ie(e,t),m=ie(e,{}).gaps,p=new Map,y=new Set,T=0;for(let F=1;i.first<=l.next&&l.next<=i.last;F++){
 let{next:U}=l,de=w(c,U)??w(m,U)??w(e.views.void,U);if(de){l.next=a?de.last+1:de.first-1,F=0;continue}if(l.lacks===0&&!a||
-!w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,x),Fe=a?f(U,kh(e.intervals,U,je)):f(bd(
+!w(e.intervals,U))break;if(!p.has(U)){let je=t.tag?F:Math.max(1,l.lacks,l.passed,T),Fe=a?f(U,kh(e.intervals,U,je)):f(bd(
 e.intervals,U,je),U),ze=await this.ledger.read(e,Fe);for(let fe of ze)p.set(u(fe),fe);let st=ze.some(ve)?await this.readSummaries(
-e,Fe):[];for(let fe of st)fe.replies.count>0&&y.add(fe.seq)}let A=p.get(U);if(A.revises?.expired||ve(A)&&!y.has(U)){l.void=
-O(l.void,R(U)),l.next+=o,x++;continue}let ee=cs(t,A),le=ee&&this.ledger.isMessage(A),qe=ee&&(be(A)||t.tag);if(!ee&&l.passed>=
-n||l.lacks===0&&(le||qe))break;le&&l.messages.push(A),!ee&&H(A)&&(l.reactions=O(l.reactions,R(U))),l.next+=o,qe?l.lacks--:
+e,Fe):[];for(let fe of st)fe.replies.count>0&&y.add(fe.seq)}let E=p.get(U);if(E.revises?.expired||ve(E)&&!y.has(U)){l.void=
+O(l.void,R(U)),l.next+=o,T++;continue}let ee=cs(t,E),le=ee&&this.ledger.isMessage(E),qe=ee&&(be(E)||t.tag);if(!ee&&l.passed>=
+n||l.lacks===0&&(le||qe))break;le&&l.messages.push(E),!ee&&H(E)&&(l.reactions=O(l.reactions,R(U))),l.next+=o,qe?l.lacks--:
 (l.passed++,ee&&l.uncounted++)}return a||l.messages.reverse(),l}async shownCount(e,t,i){if(!i||i.last<j(e))return Ms();let r={
-...i,read:Math.max(i.read,Si(e,t),Te(t)&&Pi(e))},n=Math.max(r.read+1,j(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
+...i,read:Math.max(i.read,Si(e,t),_e(t)&&Pi(e))},n=Math.max(r.read+1,j(e));if(i.unread===0||i.firstUnread>=n)return r;let o=await this.
 readBack(e,{tag:t},f(n,i.last),1/0,1/0),a=o.messages.filter(d=>Ni(this.ledger,d));return o.next>=n?r:{...r,unread:a.length,
-firstUnread:u(a[0])}}};function kh(s,e,t){for(let i of Se(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
+firstUnread:u(a[0])}}};function kh(s,e,t){for(let i of Pe(s,f(e))){if(i.last+1-i.first>=t)return i.first+t-1;t-=i.last+1-
 i.first}}function da(s,{key:e,removed:t}){s.reactions.some(i=>i.key===e)||s.reactions.push({key:e,count:0,own:!1}),s.reactions=
 s.reactions.map(i=>i.key===e?{key:e,count:i.count-Number(i.own)+ +!t,own:!t}:i).filter(i=>i.count>0)}var xh=200,un=256,cn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.stream=i}#e;reset(){this.#e=void 0}#t(e,t){
-let i=this.ledger.timelines.get(e);return i?.left&&i.leftAt||i?.unread===0&&!i.markedUnread&&ta(i,i.read,Math.min(t,Re(i)))?
-void 0:this.ledger.change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,Re(i));i.mainOnly&&r>Math.max(
+let i=this.ledger.timelines.get(e);return i?.left&&i.leftAt||i?.unread===0&&!i.markedUnread&&ta(i,i.read,Math.min(t,De(i)))?
+void 0:this.ledger.change(e)}markRead(e,t){let i=this.#t(e,t);if(!i)return;let r=Math.min(t,De(i));i.mainOnly&&r>Math.max(
 i.threads?.read??i.readAcked,i.unsentRead??0)&&(i.unreadReplies&&this.link.reportWithin(it.awaited),i.unsentRead=r,i.freshRead=
 !0),this.#i(i,t)}markMainRead(e,t){let i=this.#t(e,t);i&&(Fr(i),this.#i(i,t))}holdsRead(e){return $e(e)&&this.link.awaitsSync()&&
 (!this.link.paged||!!e.rewound||this.link.ahead.has(e.id))}readMarks(e){e.freshRead=!1;let t=e.read>e.readAcked?e.read:0,
 i=Math.max(e.unsentRead??0,e.mainOnly?0:t);return{...i>0&&{read_seq_id:String(i)},...t>i&&{main_read_seq_id:String(t)}}}#i(e,t){
-Math.min(t,Re(e))<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(it.awaited),e.read=Math.min(t,Re(e)),e.freshRead=
-!0,e.uncounted=!0,jr(e))}owesStored(e){return ta(e,e.delivered,e.complete)?!1:!q(e)&&!e.unackable&&e.complete>e.delivered&&
+Math.min(t,De(e))<=e.read||((e.unread>0||e.stale)&&this.link.reportWithin(it.awaited),e.read=Math.min(t,De(e)),e.freshRead=
+!0,e.uncounted=!0,jr(e))}owesStored(e){return ta(e,e.delivered,e.complete)?!1:!A(e)&&!e.unackable&&e.complete>e.delivered&&
 this.ledger.acknowledges(e.id)}clear(e,t,i){return e.clearedIds=i.length>0?i:void 0,this.#s(e,Math.max(e.complete,u(e.newest),
 e.unreadThreads?.[0]?.last??0)+1,t)}async clearArrived(e,t){let i=(a="")=>e.clearedIds.includes(a),r=(await this.ledger.
 read(e,f(j(e),e.complete))).filter(be),n=0;for(;r[0]&&i(r[0].message_id)&&$r(e,j(e),u(r[0]));)n=u(r.shift());let o=r.length>
@@ -894,7 +896,7 @@ this.ledger.emit({kind:"news",frame:e})}async takeMarks(e,t,i){e.rewound||(e.rea
 ack stored":this.ledger.reader,"ack read":i,hide:this.ledger.hiddenReader()}[e],n=e==="ack read"&&!!t[0].rewound,o=t.filter(
 c=>e!=="ack read"||!!c.rewound===n).slice(0,un),a=o.map(c=>({t:c,turn:c.turn,item:this.#n(c,e),rewind:n}));for(let c of n?
 o:[])this.link.attempt(c,{unreadFrom:c.read+1});let d=a.map(({item:c})=>c),l={reader:r,partial_success:!0,items:d,...n&&
-{rewind:n}};this.link.ask(e==="hide"?"ack read":e,{ack:l},c=>{if(!c.ack&&(e!=="hide"||I(c.problem)))return this.link.pause(
+{rewind:n}};this.link.ask(e==="hide"?"ack read":e,{ack:l},c=>{if(!c.ack&&(e!=="hide"||q(c.problem)))return this.link.pause(
 c.problem);for(let m of a)this.answered(e,m,c.ack?.failed)})}#n(e,t){return t==="ack stored"?{timeline:e.id,delivered_seq_id:String(
 e.complete)}:t==="hide"?{timeline:e.id,floor_seq_id:String(e.hiddenAt)}:e.rewound?{timeline:e.id,read_seq_id:String(e.read)}:
 {timeline:e.id,...this.readMarks(e),...e.cleared&&{floor_seq_id:String(e.cleared)}}}answered(e,{t,turn:i,item:r,rewind:n=!1},o){
@@ -910,7 +912,7 @@ let r=h(t.read_seq_id),n=h(t.floor_seq_id);e==="ack stored"?s.delivered=Math.max
 s.complete)):e==="hide"?n>=(s.hiddenAt??0)&&(s.hiding=void 0):(s.readAcked=Math.max(s.readAcked,Math.min(Math.max(r,h(t.
 main_read_seq_id)),s.read)),!i&&r>=(s.unsentRead??0)&&(s.unsentRead=void 0),!i&&s.threads&&r>s.threads.read&&(s.threads=
 {...s.threads,read:r}),i&&r<=s.read&&(s.rewound=void 0,s.movedBack=!0,s.readAcked=r),n>=(s.cleared??0)&&(s.cleared=void 0))}var _h=64,nl=32,Mh=1e4,hn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.marks=i}#e=0;#t=[];#i=!1;reset(){this.#e=
-0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===T.NoDoubt&&$e(e)&&!e.rewound&&
+0,this.#t=[],this.#i=!1}carriesRead(e){return this.marks.holdsRead(e)?!1:this.link.v2&&e.doubt===x.NoDoubt&&$e(e)&&!e.rewound&&
 !e.cleared}flush(e){this.link.reportWithin(0),this.#i||=e}awaitsConfirmation(){return this.link.up&&this.#t.length>0&&(this.#i||
 this.link.busy.has("confirm"))}report(e=[]){let{now:t,out:{frames:i}}=this.ledger,r=e.flatMap(m=>this.#r(m)??[]),n=t>=(this.#t[0]?.
 askAt??1/0),o=this.#i||n||e.some(m=>this.#n(m));this.link.reportAround(it.idle);let a=r.length>0&&this.#s(o||i.length>0),
@@ -929,15 +931,15 @@ let t=this.#t.find(i=>i.number===h(e.number));t&&(t.failed=e,e.problem&&(this.#t
 0),this.link.doubtOutcome(e.problem),this.link.recover(e.problem)))}takeConfirmation(e){for(;this.#t[0]&&this.#t[0].number<=
 e;){let{marks:t,failed:i}=this.#t.shift();for(let r of t.values())r.item.delivered_seq_id&&this.marks.answered("ack stor\
 ed",r,i?.stored),(r.item.read_seq_id??r.item.main_read_seq_id)&&this.marks.answered("ack read",r,i?.read)}}};var mn=class{constructor(e,t,i){this.ledger=e;this.index=t;this.link=i}markTagRead(e,t,i){let r=this.ledger.timelines.get(
-e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=Te(t)?0:ie(r,{tag:t}).count?.read??
+e);if(!r||r.left||!this.ledger.mayHaveDialog(e))return;let n=Math.min(i,r.complete),o=_e(t)?0:ie(r,{tag:t}).count?.read??
 0;n<=Math.max(Si(r,t),r.views.sentMarks.get(t)??0,o)||(ys(r,a=>a.tag!==t),this.ledger.change(e).unsentTags=[...r.unsentTags??
 [],{tag:t,read:n}])}sendTagMarks(e){let t=e.unsentTags.slice(0,es),i=t.map(({tag:r,read:n})=>({tag:r,read_seq_id:String(
 n)}));this.link.updateDialog(e,{read_tags:i},r=>this.#e(e,t,r))}async#e(e,t,i){if(i==="PERMISSION_DENIED"){e.unsettable=
-!0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Ur(e,Te(r),n),await this.index.changeSummary(e,Te(r),
+!0;return}for(let{tag:r,read:n}of t){e.views.sentMarks.set(r,n),i||Ur(e,_e(r),n),await this.index.changeSummary(e,_e(r),
 async a=>{a.replies=await this.index.shownCount(e,r,a.replies)});let o=ie(e,{tag:r});o.count?.count&&this.index.storeSelection(
 e,{...o,count:await this.index.shownCount(e,r,o.count)})}ys(e,r=>!t.includes(r)),Dt(e)}};var Os=s=>s.target||dt(s);async function Ss(s,e,t){if(!Os(t)||t.targetId||t.reason===V)return;let i=await s.shown(e,Os(t));
 i&&(t.targetId=i.message_id)}function ol(s,e){if(s.target===0){s.attributes=li(s.attributes,u(e));return}s.target=u(e),s.
-expectedRevision&&=0,L(e)&&s.kind==="edit"&&(s.attributes=li(s.attributes,L(e)))}function al(s,e){Ye(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function dl(s){return s.expiresAt?{expires_at:s.
+expectedRevision&&=0,I(e)&&s.kind==="edit"&&(s.attributes=li(s.attributes,I(e)))}function al(s,e){Ye(e)&&s.dialog?.exists&&(e.timerSeconds??=s.timerSeconds||void 0)}function dl(s){return s.expiresAt?{expires_at:s.
 expiresAt}:{timer_seconds:s.timerSeconds}}function Gi(s,e){e&&(s.expiresAt=e,s.expiresMillis=Li(s.expiresMillis,D(e)))}function ll({
 append:s,echo:e},t){let i=s?.server_time;return!i||t.expiresAt||!t.timerSeconds?e?.expires_at:new Date(D(i)+1e3*t.timerSeconds).
 toISOString().slice(0,19)+i.slice(19)}function cl(s,e,t){!Ye(e)||t.expires_at||(u(t)>(s.termless??0)&&s.timerSeconds!==void 0?
@@ -949,9 +951,9 @@ return this.#e=!1,e}operation(e,t){return this.operations.find(i=>i.timeline===e
 filter(i=>i.timeline===e&&!i.reason).flatMap(i=>Mt(i)?i.id:i.kind==="recall"&&i.targetId||[]);return[...this.ledger.timelines.
 get(e)?.withdrawn??[],...t]}nextOrder(){return(this.operations.at(-1)?.order??0)+1}enqueue(e){let{kind:t,id:i,timeline:r,
 target:n=0,type:o="",payload:a="",attributes:d,clientTime:l=""}=e,{expectedRevision:c,timerSeconds:m,expiresAt:p,expiresMillis:y,
-targetId:x}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,order:this.nextOrder(),
+targetId:T}=e,F={kind:t,id:i,timeline:r,target:n,type:o,payload:a,attributes:{...d},clientTime:l,order:this.nextOrder(),
 state:"queued",seqId:0,reason:"",attempts:0,sinceMillis:this.ledger.now,maybe:!1,...B({expectedRevision:c,timerSeconds:m,
-expiresAt:p,expiresMillis:y,targetId:x})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).dialog?.joinedMillis??
+expiresAt:p,expiresMillis:y,targetId:T})};return t==="leave"&&(F.joinedMillis=this.ledger.timelines.get(r).dialog?.joinedMillis??
 0),this.operations.push(F),this.setState(F,"queued"),F}storeOperation(e){this.ledger.batch.puts.set(Wo(e.order),JSON.stringify(
 e))}setState(e,t){if(e.state=t,t==="sent"&&this.#a(e),t==="sent"&&Qe(e)){let i=ft(this.ledger.timelines.get(e.timeline),
 this.ledger.clusterMillis());e.expiresMillis=Li(i,D(e.expiresAt)),e.expiresMillis||delete e.expiresMillis}this.announce(
@@ -974,13 +976,13 @@ u(t),this.finish(i))}finish(e){e.reason="",delete e.detail,this.setState(e,"sent
 operations)i.kind!=="leave"||i.timeline!==e||(i.joinedMillis??0)>t||(i.reason||this.ledger.setQuit(e,!0),this.finish(i))}takeJoin(e,t,i){
 for(let r of this.operations){let n=(r.joinedMillis??0)<t&&(r.joinedMillis||i);r.kind!=="leave"||r.timeline!==e||!n||(r.
 joinedMillis=t,r.reason||t<=this.ledger.clusterMillis(r.sinceMillis)?this.storeOperation(r):r.maybe||r.state==="sending"?
-this.finish(r):this.end(r,Me))}}forgetSent(e){for(let t of this.operations){let{seqId:i}=t;if(t.timeline!==e.id||t.state!==
+this.finish(r):this.end(r,Oe))}}forgetSent(e){for(let t of this.operations){let{seqId:i}=t;if(t.timeline!==e.id||t.state!==
 "sent"||i>e.complete)continue;Qe(t)&&i>=j(e)&&!w(e.intervals,i)?tt(e,f(i,Ye(t)?i+Oh:i)):this.remove(t)}}awaitsEcho(e){return this.
 operations.some(t=>t.timeline===e.id&&t.state==="sent")}dropSent(e){for(let t of this.operations)t.timeline!==e.id||t.state!==
 "sent"||(Ye(t)&&(t.reason="LEFT"),this.remove(t))}resendSent(){for(let e of this.operations)e.state==="sent"&&(e.seqId=0,
 e.maybe=!0,this.requeue(e))}disconnect(){for(let e of this.operations)e.state==="sending"&&(e.maybe=!0,this.requeue(e));
 for(let e of this.operations)e.state==="sent"&&this.forgetSent(this.ledger.timelines.get(e.timeline))}expire(){let{maxAttempts:e=0,
-maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Oe)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
+maxAgeMillis:t=0}=this.ledger.config;for(let i of this.operations.filter(Se)){let r=i.sinceMillis+t;e>0&&i.attempts>=e||
 t>0&&this.ledger.now>=r?this.end(i,"GAVE_UP"):t>0&&this.ledger.wakeAt(r)}}async retry(e,t){let i=this.operation(e,t);if(!i?.
 reason)return;if(i.reason===V)return Di(this.ledger,e,V);i.reason===lt&&(i.expectedRevision=await this.#r(i));let{clearedIds:r}=this.
 ledger.timelines.get(e);r?.includes(t)&&(this.ledger.change(e).clearedIds=Zt(r,t)),delete i.restored,this.found.delete(i),
@@ -990,14 +992,14 @@ target:a,type:d,payload:l,attributes:c,clientTime:m,expectedRevision:p};return y
 this.ledger,e,y),al(e,y),r==="edit"&&await this.#n(y,i),y}async#n(e,t){t?.silent&&(e.attributes={[he]:"",...e.attributes});
 let i=this.operations.filter(n=>n.kind==="edit"&&n.timeline===e.timeline&&n.target===e.target&&!n.reason);e.attributes={
 [Ue]:(i.at(-1)??t)?.attributes?.[Ue]??"",...e.attributes},ue(e).length===0&&delete e.attributes[Ue];let r=h(t?.thread_seq_id)||
-L({attributes:t?.attributes});r&&!L(e)&&(e.attributes=li(e.attributes,r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||
+I({attributes:t?.attributes});r&&!I(e)&&(e.attributes=li(e.attributes,r)),Gi(e,t?.expires_at),this.ledger.config.overwritingEdits||
 (e.expectedRevision??=await this.#r(e))}async#r(e){let t=await this.ledger.shown(this.ledger.timelines.get(e.timeline),e.
 target??0);return t&&this.#o(h(t.revision?.revision),e)}#o(e,t){let i=this.operations.filter(r=>r.state==="sent"&&hl(r,t));
 return Math.max(e,...i.map(r=>r.expectedRevision+1))}#a(e){for(let t of this.operations)!hl(e,t)||t.order<=e.order||t.state!==
 "queued"||t.expectedRevision===e.expectedRevision&&(t.expectedRevision++,this.storeOperation(t))}queuedMute(e){let t=i=>!i.
 reason&&i.state!=="sent"&&this.ledger.mutedBy(i)===e;return this.operations.filter(t).map(Yo).at(-1)}#d(e){let t=this.ledger.
 mutedBy(e);!t||e.state==="sending"||(this.#e=!0,e.state==="sent"&&(t.dialog?.exists?!e.maybe:!this.ledger.account.token)&&
-(this.ledger.change(t.id).dialog=Pe(t.dialog,Yo(e))))}};async function la(s,e){let t=Z({sender:e.sender,client_time:s.clientTime},
+(this.ledger.change(t.id).dialog=Re(t.dialog,Yo(e))))}};async function la(s,e){let t=Z({sender:e.sender,client_time:s.clientTime},
 s),i=s.attributes?.[$t]===void 0?J(e):e;return await ht(i)===await ht(t)}function ca(s){s.audience?.outdated||(s.audience=
 {...s.audience,outdated:!0})}var Sh=400,pn=s=>!!(s.role||s.left||s.audience?.exists),gn=class{constructor(e,t,i){this.ledger=e;this.link=t;this.outbox=
 i}#e=new Map;#t;countWrites(e,t){let i=(this.#e.get(e)??0)+t;i>0?this.#e.set(e,i):this.#e.delete(e)}disconnect(){this.#e.
@@ -1007,7 +1009,7 @@ ledger.change(e.id).audience={exists:!0,[o]:a,outdated:!0};return}let d=a===0||!
 e.id).audience={...r,outdated:d})}needsAudience(e){return pn(e)&&e.audience?.outdated&&!e.audience.tooMany&&!this.#e.has(
 e)?!0:this.outbox.operations.some(t=>t.timeline===e.id&&mi(t))}askAudience(e){let{turn:t}=e;this.#t=e;let i={list_participants:{
 timeline:e.id,page_size:Sh}};this.link.hashes&&(i.accept_hash=!0),this.link.ask("audience",i,async({list_participants:r,
-participants_hash:n,problem:o})=>{!r&&I(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==T.Restored&&this.#i(
+participants_hash:n,problem:o})=>{!r&&q(o)?(this.link.greeted=!1,this.link.pause(o)):e.turn===t&&e.doubt!==x.Restored&&this.#i(
 this.ledger.change(e.id),n||await Ph(r),r)})}#i(e,t,i){let r=this.outbox.operations.filter(o=>o.timeline===e.id&&mi(o)),
 n=e.audience?.hash?e.audience.hash===t:!r.some(o=>o.maybe);for(let o of r)delete o.restored,n?this.outbox.storeOperation(
 o):this.outbox.end(o,Je);e.audience={...e.audience,hash:t,tooMany:!t,outdated:this.#e.has(e)||this.#t!==e},i&&(e.audience.
@@ -1022,13 +1024,13 @@ r;this.first=n;this.recalls=[];this.writes=[];this.#e=new Map;this.#t=new Map}#e
 revises);this.#e.set(u(e),e),this.#t.has(i)||this.#t.set(i,h(e.revises.revision)-1),!(!e.revises.redacted||!bn(this.ledger,
 e)||i<this.first||w(t.intervals,i))&&this.recalls.push({...await vn(this.ledger,t,i),reason:i>this.equal?V:""})}async takeMessage(e){
 let{t,equal:i}=this,r=u(e),n=this.#e.get(u(e.revision)),o=bn(this.ledger,e)&&H(e);if(o&&(this.writes=this.writes.filter(
-x=>dt(x)!==o.target||H(x)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!bn(
+T=>dt(T)!==o.target||H(T)?.key!==o.key)),r<=i&&u(e.revision)<=i||e.revision?.expired)return;if(e.revision?.redacted){if(!bn(
 this.ledger,e)&&!bn(this.ledger,n))return;r<=i?this.recalls.push(await vn(this.ledger,t,r)):this.#i(e);return}let{type:a,
 payload:d,attributes:l}=e,c=ft(t,D(e.server_time)),m={kind:"append",id:e.message_id,timeline:t.id,type:a,payload:d,attributes:l,
 maybe:!0,restored:pn(t),expiresMillis:c};Gi(m,e.expires_at);let{sender:p="",message_id:y}=(r>i?e:n)??{};if(p!==this.ledger.
 reader){if(!this.ledger.account.former?.includes(p))return;m.sender=p,m.reason=me}if(r>i)cl(t,m,e),this.writes.push({...m,
-clientTime:e.client_time});else{let x=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...m,
-kind:"edit",id:y,target:r,expectedRevision:x})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
+clientTime:e.client_time});else{let T=this.ledger.config.overwritingEdits?void 0:this.#t.get(r)??0;this.writes.push({...m,
+kind:"edit",id:y,target:r,expectedRevision:T})}}#i(e){this.writes=this.writes.filter(t=>t.id!==e.message_id),e.sender!==
 this.ledger.reader&&(this.t.recalled=ei(this.t.recalled,e.message_id))}async adapt(e){let{equal:t}=this,i=await this.ledger.
 get(this.t,e.target);if(!i||e.reason===V||e.reason===me)return;if(e.target>t&&e.kind==="recall")return this.#i(i),this.outbox.
 remove(e);if(e.reason)return;let r=this.writes.find(o=>o.target===e.target||o.kind==="append"&&o.id===i.message_id),n=this.#t.
@@ -1046,7 +1048,7 @@ outbox.storeOperation(e)}rewindOutbox(e,t){for(let i of this.outbox.operations)i
 reason===V||(i.state==="sent"?this.outbox.remove(i):i.target>t&&this.#e(i,t));this.rewindTags(e,t)}rewindTags(e,t){for(let i of this.
 outbox.operations)i.timeline!==e.id||i.state==="sending"||i.reason===V||dt(i)>t&&this.#e(i,t);ys(e,i=>i.read<=t),Qt(e,i=>i.
 root<=t),e.expired=e.expiredMillis=void 0,e.termless&&=Math.min(e.termless,t),bs(e,t),e.quietRun=void 0,this.ledger.dropSummaries(
-e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===e.id&&Oe(n)&&t.length>
+e,f(1)),e.unsummed=e.intervals}repeat(e,t,i=""){let r=this.outbox.operations.filter(n=>n.timeline===e.id&&Se(n)&&t.length>
 0);for(let n of t){if(this.outbox.operation(e.id,n.id))continue;let o=this.outbox.enqueue(n);o.maybe=!!n.maybe,n.sender&&
 (o.sender=n.sender),n.adrift&&(o.adrift=!0),n.restored&&(o.restored=!0),n.reason||i?this.outbox.end(o,n.reason||i):this.
 outbox.requeue(o)}for(let n of r){let o=this.outbox.nextOrder();this.outbox.remove(n),n.order=o,this.outbox.operations.push(
@@ -1057,7 +1059,7 @@ account.restored){let t=await Ei(`${this.ledger.reader} ${this.ledger.account.hi
 `);this.outbox.operation(e,t)||this.outbox.enqueue({kind:"leave",id:t,timeline:e})}}this.ledger.account.restored&&(this.
 ledger.account.restored=void 0,this.ledger.storeAccount())}async keepUnverified(e,t){if(!e.lostAfterMillis)return;let i=(await this.
 ledger.read(e,f(1,t-1))).find(n=>D(n.server_time)>e.lostAfterMillis);if(!i)return;e.lostAfterMillis=void 0;let r=await this.
-lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Je)}};var Rh=256;async function kn(s,e,t){let i=s.timelines.get(e);return(i?await s.read(i,f(Math.max(0,Re(i)-Rh)+1,Re(i))):[]).
+lostOperations(e,u(i)-1,1);this.repeat(e,r.filter(n=>n.kind!=="recall"),Je)}};var Rh=256;async function kn(s,e,t){let i=s.timelines.get(e);return(i?await s.read(i,f(Math.max(0,De(i)-Rh)+1,De(i))):[]).
 find(n=>n.message_id===t)}function xn(s,e){let t=e.kind==="edit"&&!e.target?s.operation(e.timeline,e.targetId):void 0;return t&&
 Ye(t)?t:void 0}function ml(s,e){return v(!!e,"targetId","must be the id of a message in the outbox, or among the newest \
 stored ones"),{...s,target:u(e)}}var fl=s=>Z({silent:he in s.attributes},s);async function pl(s,e,t){Object.assign(e,Z({},
@@ -1075,15 +1077,15 @@ t==="MESSAGE_NOT_FOUND";if(e.kind!=="leave")return t==="REDACTED"&&!!H(e);let i=
 quit?.includes(i.id)||!!i.left&&!!i.leftAt)&&(t==="PERMISSION_DENIED"||t==="TIMELINE_NOT_FOUND")}async function Tl(s,e,t){
 for(let i of e.operations){if(i.timeline!==t.id||i.kind!=="edit"||i.reason!==lt||i.adrift)continue;let r=await s.shown(t,
 i.target);r&&wl(r,i)&&e.finish(i)}}var Ah=8,Eh=16,Lh=131072,Ih=8192,Tn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r}#e=new WeakMap;#t;sendOutbox(){
-this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===T.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!dr(
+this.ledger.isDue(this.link.outboxPausedUntil)&&this.#i(e=>e.doubt===x.NoDoubt||e.refused||!!e.left)}sendWithHello(){if(!dr(
 this.ledger.account))return;let e=Ih;this.#i((t,i)=>{let r=Bt(i.payload)+te(i.type+Object.entries(i.attributes).flat().join(
-"")).length;return i.kind!=="append"||i.restored||t.doubt!==T.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
+"")).length;return i.kind!=="append"||i.restored||t.doubt!==x.NoDoubt||r>e?!1:(e-=r,!0)})}takeEchoed(){let e=this.#t;return this.#t=
 void 0,e}#i(e){let t=this.outbox.operations.filter(r=>r.state==="sending"),i=new Set;for(let r of this.outbox.operations){
-let n=this.ledger.timelines.get(r.timeline);if(!Oe(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
+let n=this.ledger.timelines.get(r.timeline);if(!Se(r)||i.has(n))continue;let o=t.filter(a=>a.timeline===n.id).at(-1);if(!this.#s(
 r,o)||!e(n,r))i.add(n);else if(mi(r)&&(n.left||n.refused))this.outbox.end(r,Je);else if(mi(r)||r.adrift&&this.#n(r)||this.#r(
 r))i.add(n);else if(r.adrift)this.outbox.end(r,V);else{if(!this.#o(t,r))return;t.push(r),this.#a(n,r,o)}}}#s(e,t){return!t||
 this.link.v2&&e.kind==="append"&&t.kind==="append"&&t.order<e.order}#n(e){let t=this.outbox.operation(e.timeline,e.targetId);
-return!!t&&!t.reason&&(t.order<e.order||!Oe(t))}#r(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e,t){
+return!!t&&!t.reason&&(t.order<e.order||!Se(t))}#r(e){return e.kind==="leave"&&(!this.link.hasWholeInbox()||this.link.awaitsSync())}#o(e,t){
 let i=e.reduce((r,n)=>r+Bt(n.payload),Bt(t.payload));return e.length>0&&i>Lh?!1:e.length<(this.link.v2?Eh:Ah)}#a(e,t,i){
 t.attempts++,this.outbox.setState(t,"sending"),Qe(t)&&this.audiences.countWrites(e,1);let[r,n]=[this.#d(t),t.editId];i&&
 (r.after=this.#e.get(i)),this.link.v2&&r.append&&(r.accept_echo=!0);let o=this.link.ask("outbox",r,a=>{a.echo&&r.accept_echo&&
@@ -1098,7 +1100,7 @@ let{append:r,revise:n,set_participants:o,problem:a}=t;if(e.state!=="sending")ret
 ledger.setQuit(e.timeline,!0),this.outbox.finish(e);else if(xl(this.ledger,e,a?.title))this.outbox.finish(e);else if(e.kind===
 "append"&&e.expiresAt&&a?.title==="REDACTED")this.outbox.remove(e);else if(l>0){let c=this.ledger.change(e.timeline);e.seqId=
 l,c.announced=Math.max(c.announced,l),Gi(e,ll(t,e)),this.outbox.setState(e,"sent"),(i||d)&&this.outbox.editAfter(e),this.
-outbox.forgetSent(c)}else this.link.wasHeldBack(a)?(e.attempts--,this.link.recover(a),this.outbox.requeue(e)):I(a)?(e.maybe||=
+outbox.forgetSent(c)}else this.link.wasHeldBack(a)?(e.attempts--,this.link.recover(a),this.outbox.requeue(e)):q(a)?(e.maybe||=
 !a||Ht(a),e.kind==="leave"&&this.link.doubtOutcome(a),this.link.pauseOutbox(a),this.outbox.requeue(e)):i?this.outbox.requeue(
 e):(a?.title===lt&&this.ledger.change(e.timeline),e.maybe&&=a?.title!=="MESSAGE_ID_CONFLICT"&&a?.title!==lt,a?.detail&&(e.
 detail=a.detail),this.outbox.end(e,a?.title??""))}};function qh(s,e,{append:t,echo:i={}}){let{fan_out:r,timer_seconds:n,
@@ -1111,38 +1113,39 @@ l=e.complete+1;l>r;d=Math.max(1,2*d)){l=Math.max(e.complete-d,r);let c=await thi
 get(e),o=n?await this.ledger.read(e,n):[],a=Math.floor(o.length/jh)+1;for(let[d,l]of o.entries())(d%a===0||d===o.length-
 1)&&t.set(u(l),l.digest);return[...t].sort(([d],[l])=>d-l).map(([d,l])=>({seq_id:String(d),digest:l}))}#i(e,t){let i=h(t.
 equal_to_seq_id),r=Math.max(1,h(t.timeline?.first_seq_id)),n={first:Math.max(i,r),last:h(t.differs_at_seq_id)},o=this.#e.
-get(e),a=n.first!==o?.first||n.last!==o.last,d=Se(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=_l(e,t)&&a&&d.length>
+get(e),a=n.first!==o?.first||n.last!==o.last,d=Pe(e.intervals,{first:Math.max(i+1,r),last:n.last-1}),l=_l(e,t)&&a&&d.length>
 0;return this.#e.set(e,l?n:void 0),l}async verify(e){let t=await this.#t(e),{announced:i,complete:r,turn:n}=e;this.link.
 ask("verify",{verify:{timeline:e.id,points:t}},async({verify:o,problem:a})=>{if(e.turn!==n||this.ledger.change(e.id).complete!==
 r||a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e))return;let d=a?.title==="TIMELINE_NOT_FOUND";!o&&
 !d&&a?.title!=="MESSAGE_NOT_FOUND"?e.refused=this.link.failedFor(e,a):(!o||!this.#i(e,o))&&await this.#s(e,o,d,i)})}async#s(e,t,i,r){
-e.id===this.ledger.inbox&&e.doubt===T.Restored&&await this.#o(e,h(t?.equal_to_seq_id)),i?await this.#r(e,r):t?await this.#n(
-e,t,r):await this.stream.raiseFloor(e,e.complete+2),e.doubt===T.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.
-rewindTags(e,h(t?.equal_to_seq_id))),e.doubt=T.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){
-let r=h(t.timeline?.first_seq_id),n=h(t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.
-fromNow)return;let o=h(t.equal_to_seq_id);if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,_l(e,
-t)){let a=w(e.intervals,e.complete),d=a?a.first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);
-let c=Math.min(Math.max(o,d),n);this.ledger.stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,
-to:c});let m=await this.restore.lostOperations(e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.
-restore.repeat(e,m)}else e.doubt===T.Restored&&this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));
-e.complete>0&&!w(e.intervals,e.complete)&&(e.digest=""),e.doubt===T.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(
-e,e.complete),Lt(e),Fh(e,o,r),e.read=Math.min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===
-i&&(this.holes.unpark(e),e.announced=e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#r(e,t){
-await this.resets.vanished(e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t){let i=D((await this.ledger.get(
-e,t))?.server_time)||1;for(let r of this.ledger.timelines.values()){let n=r.left&&r.leftAt||1/0;r.doubt!==T.Restored||this.
-ledger.isFeed(r.id)||n<=t||(this.ledger.change(r.id).leftAt=void 0,r.lostAfterMillis=Math.min(i,r.lostAfterMillis??i))}this.
-link.relist()}};function _l(s,e){let t=h(e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}
-function Fh(s,e,t){s.floor=Math.min(s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=
-Math.max(s.floor,s.clearedTo),s.hiddenAt===s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiding||(s.hiddenAt=void 0)}var Uh=9223372036854,Nh=1024,Bh=100,Mn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
+e.id===this.ledger.inbox&&e.doubt===x.Restored&&await this.#o(e,h(t?.equal_to_seq_id)),i?await this.#r(e,r):t?await this.#n(
+e,t,r):await this.stream.raiseFloor(e,e.complete+2),!i&&t&&e.doubt===x.Suspected&&await this.stream.raiseFloor(e,e.nextFloor??
+0),e.nextFloor=void 0,e.doubt===x.Restored&&(this.ledger.drop(e,f(e.complete+1)),this.restore.rewindTags(e,h(t?.equal_to_seq_id))),
+e.doubt=x.NoDoubt,e.lostAfterMillis=void 0,await this.stream.drain(e)}async#n(e,t,i){let r=h(t.timeline?.first_seq_id),n=h(
+t.timeline?.last_seq_id);if(e.id===this.ledger.inbox&&this.ledger.reachInbox(n),e.fromNow)return;let o=h(t.equal_to_seq_id);
+if(o===0&&await this.restore.keepUnverified(e,r),e.lostAfterMillis=void 0,_l(e,t)){let a=w(e.intervals,e.complete),d=a?a.
+first-1:e.complete;((e.intervals[0]?.first??1/0)<=o||e.selections&&o>0)&&(d=o);let c=Math.min(Math.max(o,d),n);this.ledger.
+stats.differences++,this.ledger.emit({kind:"diverged",timeline:e.id,from:e.complete,to:c});let m=await this.restore.lostOperations(
+e,o,r);await this.resets.rewind(e,o,c),this.restore.rewindOutbox(e,o),this.restore.repeat(e,m)}else e.doubt===x.Restored&&
+this.restore.repeat(e,await this.restore.lostOperations(e,e.complete,r));e.complete>0&&!w(e.intervals,e.complete)&&(e.digest=
+""),e.doubt===x.Restored&&(this.holes.unpark(e),await this.resets.refetchRevised(e,e.complete),Lt(e),Fh(e,o,r),e.read=Math.
+min(e.read,e.complete),e.readAcked=e.delivered=0,this.resets.beginAnew(e)),e.announced===i&&(this.holes.unpark(e),e.announced=
+e.complete),e.announced=Math.max(e.announced,n),await this.stream.raiseFloor(e,r)}async#r(e,t){await this.resets.vanished(
+e,t,!!e.role),e.role&&await this.stream.depart(e)}async#o(e,t){let i=D((await this.ledger.get(e,t))?.server_time)||1;for(let r of this.
+ledger.timelines.values()){let n=r.left&&r.leftAt||1/0;r.doubt!==x.Restored||this.ledger.isFeed(r.id)||n<=t||(this.ledger.
+change(r.id).leftAt=void 0,r.lostAfterMillis=Math.min(i,r.lostAfterMillis??i))}this.link.relist()}};function _l(s,e){let t=h(
+e.differs_at_seq_id);return t>0&&t<=s.complete||h(e.timeline?.last_seq_id)<s.complete}function Fh(s,e,t){s.floor=Math.min(
+s.floor,Math.max(1,t)),s.clearedTo&&s.clearedTo<=e+1?(s.cleared=s.clearedTo,s.floor=Math.max(s.floor,s.clearedTo),s.hiddenAt===
+s.clearedTo&&(s.hiding=!0)):s.clearedTo=void 0,s.hiding||(s.hiddenAt=void 0)}var Uh=9223372036854,Nh=1024,Bh=100,Mn=class{constructor(e,t,i,r){this.ledger=e;this.link=t;this.outbox=i;this.dialogs=r}#e=0;#t=!1;outdate(){
 this.#e=0}wake(){this.#e<1/0&&this.ledger.wakeAt(Math.max(this.#e,this.ledger.now))}unsentAfter(e,t){let i=this.ledger.timelines.
 get(e),r=t.mutedUntilMillis??0;v(!!i&&!i.left&&this.ledger.mayHaveDialog(e),"timeline","must be a conversation that the \
 user has"),v(r===0||!!t.muted,"mutedUntilMillis","goes only with muted set to true");let n=!t.notificationLevel||t.muted===
 (t.notificationLevel!=="everything");v(n,"notificationLevel","goes only with muted set to true, or to false for everythi\
 ng");let o=Number.isInteger(r)&&r>=0&&r<=Uh;v(o,"mutedUntilMillis","must be a whole number, and between 1970 and 2262");
 let a=Kt(i.unsent,t);if(!B(t.attributes))return a;v(t.attributes[""]===void 0,"attributes","must not have an empty key");
-let d=Object.entries(Pe(i.dialog,a).attributes??{}).flat();for(let l of[d,Ml(e,a).remove_attributes])for(let c of[...l,l.
+let d=Object.entries(Re(i.dialog,a).attributes??{}).flat();for(let l of[d,Ml(e,a).remove_attributes])for(let c of[...l,l.
 join("")])Ne("attributes",c,Nh);return a}replaceMute(e){let t=this.ledger.mutedBy(e);t&&(this.ledger.change(t.id).unsent=
-B({...t.unsent,...Ti}))}#i(e){if(e.left)return{};let t=B(Pe(Pe(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
+B({...t.unsent,...Ti}))}#i(e){if(e.left)return{};let t=B(Re(Re(e.dialog,this.outbox.queuedMute(e)),e.unsent),(i,r)=>!r)??
 {};return t.muted&&(t.notificationLevel??="mentions"),!t.mutedUntilMillis||t.timed&&this.#t||(t.mutedUntilMillis>this.ledger.
 now?this.#e=Math.min(this.#e,t.mutedUntilMillis):Object.assign(t,Ti)),t}reviewMutes(){let e=this.link.up&&this.dialogs.synced;
 if(!(this.ledger.now<this.#e&&e===this.#t)){this.#t=e,this.#e=1/0;for(let t of this.ledger.timelines.values())Qo(this.#i(
@@ -1154,15 +1157,15 @@ y=m>=e.floor&&!!e.clearedIds?.includes(e.newest?.message_id??"");e.hidden=e.unre
 0))||void 0}mayUpdate(e){let t=$e(e)||!!e.hiding&&!e.unackable;return!this.link.awaitsSync()&&!e.unsettable&&!t&&!this.outbox.
 queuedMute(e)}updateDialogs(e){let t=e.slice(0,Bh).map(n=>[n,n.unsent]);for(let[n,o]of t)this.link.attempt(n,{settings:o});
 let i=qi(e),r={user:this.ledger.config.user,partial_success:!0,updates:t.map(([n,o])=>Ml(n.id,o))};this.link.ask("ack re\
-ad",{update_dialogs:r},({update_dialogs:n,problem:o})=>{if(!n&&I(o))return this.link.pauseOutbox(o);for(let[a,d]of t){let l=o?.
+ad",{update_dialogs:r},({update_dialogs:n,problem:o})=>{if(!n&&q(o))return this.link.pauseOutbox(o);for(let[a,d]of t){let l=o?.
 title??n?.failed?.find(c=>c.timeline===a.id)?.error?.reason;this.ledger.change(a.id)!==a||l&&!i(a.id)||this.#n(a,d,l)}})}#s(e,t){
 let{markedUnread:i,mutedUntilMillis:r,settingsVersion:n=0}=e.dialog??{};i||r||t.mutedUntilMillis?this.link.resync():e.dialog=
 {...e.dialog,settingsVersion:n+1}}#n(e,t,i){if(!i&&Rr(e.dialog,t)&&this.#s(e,t),i?this.ledger.emit({kind:"refused",timeline:e.
-id,reason:i}):e.dialog=Pe(e.dialog,t),!i&&t.mutedUntilMillis&&(this.link.resync(),t.mutedUntilMillis<=this.ledger.now&&(e.
-dialog=Pe(e.dialog,{muted:!1}))),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=_i(e.unsent,i&&t.attributes?{attributes:t.
+id,reason:i}):e.dialog=Re(e.dialog,t),!i&&t.mutedUntilMillis&&(this.link.resync(),t.mutedUntilMillis<=this.ledger.now&&(e.
+dialog=Re(e.dialog,{muted:!1}))),i==="PERMISSION_DENIED"){e.unsettable=!0;return}e.unsent=_i(e.unsent,i&&t.attributes?{attributes:t.
 attributes}:t)}};function Ml(s,e){let t=e.notificationLevel&&fs[e.notificationLevel];return{...t?{notification_level:t}:
 {muted:e.muted},timeline:s,pinned:e.pinned,marked_unread:e.markedUnread,muted_until:e.mutedUntilMillis?new Date(e.mutedUntilMillis).
-toISOString():void 0,set_attributes:Pe({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(i=>!e.attributes[i]).
+toISOString():void 0,set_attributes:Re({},e).attributes,remove_attributes:Object.keys(e.attributes??{}).filter(i=>!e.attributes[i]).
 sort(W)}}var Ol=1024,On=s=>!!s.bytes||s.intervals.length===0,Sn=s=>s.reduce((e,t)=>e+Ze(t.timeline??"",0).length+JSON.stringify(t).
 length,0);async function Pn(s,e,t){let i=0;for(let r of t)for(let n=r.first;n<=r.last;n+=Ol){let o=await s.scan(Ze(e,n),
 Ze(e,Math.min(r.last,n+Ol-1)));for(let[a,d]of o)i+=a.length+d.length}return i}async function Sl(s,e,t){let i=e.saved?.intervals??
@@ -1175,17 +1178,17 @@ Ps(s,e,a)}s.change(e.id).pruned=n,s.wakeAt(s.now)}async function Gh(s,e){if(e.in
 intervals.slice(1,Pl/2))if(!(t.last>(e.pruned??0)||t.last-t.first>=Dl)&&(await s.read(e,t)).every(i=>s.refersToConversation(
 i)||s.isParticipation(i)))return Ps(s,e,t),!0;return!1}var $h=1024,Vh=64,Al=1e4,Rn=class{constructor(e,t){this.ledger=e;this.link=t;this.consumed=new Set;this.#e=[];this.#t=!1}#e;#t;keepWindow(e,{
 timeline:t,messages:i,loading:r,older:n,newer:o}){let a=i.map(u),d=t.complete,l=Math.min(e.around||e.last||d,d),c=n?Math.
-min(l,a[0]??l):1,m=(!e.last||e.last>d)&&!o,p=m?d:Math.max(l,...a.slice(-1)),y=f(c,p),x=e.tag?a.map(R):void 0;this.#i({timeline:t.
-id,view:JSON.stringify(e),read:y,tagged:x,loading:r,grows:m})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
+min(l,a[0]??l):1,m=(!e.last||e.last>d)&&!o,p=m?d:Math.max(l,...a.slice(-1)),y=f(c,p),T=e.tag?a.map(R):void 0;this.#i({timeline:t.
+id,view:JSON.stringify(e),read:y,tagged:T,loading:r,grows:m})}keepLoaded(e,{first:t,last:i}){this.#i({timeline:e.id,view:"",
 read:f(t,Math.min(i,e.complete))})}#i(e){let t=this.#e.filter(i=>i.timeline!==e.timeline||i.view!==e.view);this.#e=[...t,
 e].slice(-Vh)}async usage(){let e=[];for(let t of this.ledger.timelines.values())t.intervals.length>0&&e.push([t.id,t.bytes??
 await Pn(this.ledger.store,t.id,t.intervals)]);return{bytes:e.reduce((t,[,i])=>t+i,0),timelines:Object.fromEntries(e)}}objection(e){
-return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==T.NoDoubt||e.lostAfterMillis?"has yet to\
+return e.left||e.refused?"cannot be fetched again; forget removes it":e.doubt!==x.NoDoubt||e.lostAfterMillis?"has yet to\
  be compared with the cluster's":e.id===this.ledger.settings?"must not be that of the settings":""}#s(e){let t=e.id===this.
 ledger.inbox?e.complete-Rl:e.complete;return[...this.consumed].some(i=>e.id.startsWith(i))?Math.min(t,e.consumed):t}#n(e){
 let t=e.complete;for(let i of this.#e)i.timeline!==e.id||!i.grows||i.read.last>=e.complete||(i.seeBy??=this.ledger.now+Al,
 this.ledger.isDue(i.seeBy)||(t=Math.min(t,i.read.last)));return t}#r(e){if(this.objection(e))return[];let t=this.link.up&&
-!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(_,Se(e.intervals,
+!this.ledger.isFeed(e.id);return this.#e.filter(r=>r.timeline===e.id).flatMap(r=>t&&r.tagged||[r.read]).reduce(_,Pe(e.intervals,
 f(1,Math.min(this.#s(e),this.#n(e)))))}#o(e){let t=this.#e.filter(r=>r.timeline===e.id&&r.loading),i=e.views.pages.length>
 0||Et(e).length>0;for(let r of t)r.lookBy=i?0:r.lookBy||this.ledger.now+Al,r.loading=i||!this.ledger.isDue(r.lookBy);return t.
 some(r=>r.loading)}evict(e){Ps(this.ledger,e,f(1,this.#s(e)))}async review(){if(!this.link.up||!this.link.greeted)return;
@@ -1206,7 +1209,7 @@ t.id).conversation=!0,e.add(t.id));for(let t of e.size>0?[s.inbox,s.deviceInbox]
 walk(i,1))e.has(r.source?.timeline)&&await s.put(s.change(t),Z(r,{}))}}var Cn=class{constructor(e,t,i,r,n){this.ledger=e;this.link=t;this.outbox=i;this.gaps=r;this.stream=n}async take(e,t,i){
 let r=t.map((n,o)=>i.previous_digests?.[o]||t[o-1]?.digest);for(let[n,o]of t.entries())if(r[n]&&!await Yt(r[n],o))return this.
 ledger.damaged(e,u(o));if(e.id===this.ledger.inbox&&this.#e(),i.skipped)return this.#t(e,t,i);for(let n of t)Rs(this.ledger,
-n);for(let[n,o]of t.entries())if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),q(e)||e.complete<u(
+n);for(let[n,o]of t.entries())if(this.gaps.cross(e,u(o)-1,r[n]),await this.stream.take(e,{message:o}),A(e)||e.complete<u(
 o))return;this.gaps.cross(e,u(i),i.digest),this.outbox.forgetSent(e),await this.stream.drain(e)}#e(){this.link.resync();
 for(let[e,t]of this.ledger.timelines)!t.dialog?.exists&&!t.left&&this.ledger.isConversation(e)&&(this.ledger.change(e).stale=
 !0)}async#t(e,t,i){let[r,n]=[e.complete+1,u(i)];if(!(n<r)){this.ledger.emit({kind:"skipped",timeline:e.id,from:r,to:n});
@@ -1221,14 +1224,14 @@ function Ll(s,e){s.stale||=s.counted<e,s.previewed<e&&Lt(s)}var An=class{constru
 index.noteCrossed(e,f(e.complete+1,t)),e.counted>=e.complete&&(e.counted=Math.max(e.counted,t)),e.consumed===e.complete&&
 (e.consumed=t),e.complete=t,e.announced=Math.max(e.announced,t),e.digest=i)}keepOvertaken(e,t){let i=C(t.sender)===this.
 ledger.config.user&&H(t);!i||!this.link.catchesUp()||w(e.intervals,u(t))||(ut(e,R(i.target)),i.target>e.complete&&(e.untold=
-O(e.untold,R(i.target))),!q(e)&&w(ie(e,{}).gaps,u(t))&&tt(e,R(u(t))))}};var Kh=1024,Jh={quiet:100,age:1e3},Qh={quiet:500,age:5e3},Yh=64,En=class{constructor(e,t){this.ledger=e;this.link=t;this.#e=
+O(e.untold,R(i.target))),!A(e)&&w(ie(e,{}).gaps,u(t))&&tt(e,R(u(t))))}};var Kh=1024,Jh={quiet:100,age:1e3},Qh={quiet:500,age:5e3},Yh=64,En=class{constructor(e,t){this.ledger=e;this.link=t;this.#e=
 new WeakMap;this.#t=0;this.#i=new WeakMap;this.held=[]}#e;#t;#i;#s(e){let t=this.ledger.timelines.get(e);return this.link.
 hasState||!this.ledger.mayHaveDialog(e)?!1:!t||!!t.left||t.refused||!!t.joinedMillis||!t.probed}hold(e,t){let i=e.id;return this.
 ledger.refersToConversation(t)?i=t.source.timeline:this.ledger.isParticipation(t)&&(i=t.attributes?.timeline),!Rs(this.ledger,
 t)&&(!i||!this.#s(i))?!1:(this.held.includes(e)||this.held.push(e),!0)}holds(e){return this.held.includes(e)||this.#s(e.
 id)||e.id===this.ledger.inbox&&!this.link.hasState}askSources(){let{unknownSources:e,config:t}=this.ledger;if(e.size===0||
 this.link.busy.has("classify"))return;let i=[...e].sort(W).slice(0,zr);this.link.ask("classify",{list_cursors:{reader:t.
-user,timelines:i}},({list_cursors:r,problem:n})=>{if(!r&&I(n))return this.link.pause(n);for(let o of i)Dn(this.ledger,o,
+user,timelines:i}},({list_cursors:r,problem:n})=>{if(!r&&q(n))return this.link.pause(n);for(let o of i)Dn(this.ledger,o,
 !1);for(let o of r?.cursors??[])Dn(this.ledger,o.timeline,!!o.updated_at)})}#n(e){return this.#e.has(e)||this.#e.set(e,{
 parked:new Map,since:mt,lastPush:mt}),this.#e.get(e)}park(e,t){let i=this.#n(e),r=i.parked.get(u(t.message));i.lastPush=
 this.ledger.now,Rs(this.ledger,t.message),!(r?!r.derived:this.#t>=Kh)&&(i.parked.set(u(t.message),t),r||this.#t++)}takeNext(e,t){
@@ -1243,21 +1246,21 @@ let t=Et(e),i=e.complete+1;for(let[r,{derived:n}]of[...this.#n(e).parked].sort((
 return O(t,f(i,e.announced)).slice(0,Yh)}pullAt(e){let{quiet:t,age:i}=e.priority===k.OnScreen?Jh:Qh,{lastPush:r,since:n}=this.#n(
 e);return e.wanted.length>0||e.allowance?mt:Math.min(r+t,n+i)}};var Ln=class{constructor(e,t,i,r,n,o){this.ledger=e;this.link=t;this.outbox=i;this.audiences=r;this.restore=n;this.holes=
 o}beginTurn(e){this.link.unfollow(e),e.turn++,Object.assign(e,ws),e.overtaken=!0}readmit(e){this.beginTurn(e),e.left&&e.
-doubt===T.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
+doubt===x.Restored&&(e.returned=!0,e.audience={...e.audience,exists:!0}),e.dropped&&(e.floor=1),e.dropped=void 0,e.left=
 void 0,e.views=gs(),e.stale=!0,e.unseen=!0}settleLeft(e){this.holes.unpark(e),e.announced=e.complete,e.wanted=[],Object.
-assign(e,It),De(e,It),e.stale=!1,this.outbox.dropSent(e)}forget(e){e.conversation&&this.ledger.hasDialog.set(e.id,!0);for(let t of this.
+assign(e,It),we(e,It),e.stale=!1,this.outbox.dropSent(e)}forget(e){e.conversation&&this.ledger.hasDialog.set(e.id,!0);for(let t of this.
 outbox.operations)t.timeline===e.id&&this.outbox.discard(t);this.ledger.drop(e,f(1)),this.holes.unpark(e),this.link.unfollow(
 e),e.turn++,this.link.setForgotten(e.id,!!e.dialog?.exists),this.ledger.deleteKey(sr(e.id)),this.ledger.deleteKey(as(e.id)),
 this.ledger.shelves.forget(this.ledger.batch,e.id),this.ledger.timelines.delete(e.id),this.ledger.pending.delete(e)}takeHistory(e){
 let t=ar(e);if(t!==this.ledger.account.history){if(this.ledger.account.history){this.ledger.emit({kind:"history_changed"});
-for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(i);r.doubt=T.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},
+for(let i of this.ledger.timelines.keys()){let r=this.ledger.change(i);r.doubt=x.Restored,r.dialog&&={...r.dialog,hiddenBefore:0},
 r.revived=r.hiddenTo=void 0,r.threads&&(r.unsentRead=Math.min(Pi(r),r.read,r.complete)||void 0),this.holes.unpark(r)}this.
 audiences.doubtAudiences(),this.outbox.resendSent(),this.ledger.account.restored=!!this.ledger.account.quit?.length||void 0,
 this.link.relist()}this.ledger.account.history=t,this.ledger.storeAccount()}}beginAnew(e){e.counted=e.complete,e.uncounted=
 !0,e.stale=e.id!==this.ledger.inbox,e.subscribed=e.unackable=!1}async vanished(e,t,i){i||=e.complete>0||this.outbox.awaitsEcho(
 e),i&&this.ledger.emit({kind:"deleted",timeline:e.id,from:e.complete}),e.left&&await this.restore.keepUnverified(e,e.complete+
 1);let r=e.announced;for(let o of["rewound","hiding","hiddenAt","joinedMillis","attributes"])e[o]=void 0;e.clearedTo=e.revived=
-e.hiddenTo=e.threads=e.mainLine=e.timerSeconds=void 0;let n=e.doubt===T.Restored&&!e.left?await this.restore.lostOperations(
+e.hiddenTo=e.threads=e.mainLine=e.timerSeconds=void 0;let n=e.doubt===x.Restored&&!e.left?await this.restore.lostOperations(
 e,0,1):[];await this.rewind(e,0,0),this.restore.rewindOutbox(e,0),this.restore.repeat(e,n.filter(o=>o.kind==="append"),"\
 TIMELINE_NOT_FOUND"),e.floor=1,e.stale=e.listed=!1,r!==t&&(e.announced=r)}async refetchRevised(e,t){if(e.id!==this.ledger.
 inbox)for(let i of await this.ledger.read(e,f(1))){if(i.source||u(i.revision)<=t)continue;let r=f(u(i),u(i));this.ledger.
@@ -1286,10 +1289,10 @@ e.announced,t),e.id===this.ledger.inbox&&(this.link.live=!0)}async takePushed({m
 let r=this.ledger.known(i.timeline);r&&await this.take(r,{message:i})}this.#e=!1}#t(e,t){if(this.link.progress.unreported++,
 !be(t)||C(t.sender)===this.ledger.config.user)return;this.#e||e.channel&&e.priority===k.Background?this.link.reportAround(
 it.crowded):this.link.reportWithin(it.awaited)}async take(e,t){let i=u(t.message);if(i<=e.complete)return;if(e.announced=
-Math.max(e.announced,i),this.gaps.isNext(e,t.message)&&!q(e)&&!this.holes.hold(e,t.message))return await this.#i(e,t),this.
+Math.max(e.announced,i),this.gaps.isNext(e,t.message)&&!A(e)&&!this.holes.hold(e,t.message))return await this.#i(e,t),this.
 drain(e);this.holes.park(e,t);let{source:r}=t.message;this.holes.held.length>0&&this.ledger.refersToConversation(t.message)&&
 !r.gone&&this.ledger.timelines.get(r.timeline)?.probed&&await this.take(this.ledger.change(r.timeline),Il(t.message))}async release(){
-for(let e of this.holes.held.splice(0))await this.drain(e)}async drain(e){let t=i=>this.gaps.isNext(e,i);for(let i;!q(e)&&
+for(let e of this.holes.held.splice(0))await this.drain(e)}async drain(e){let t=i=>this.gaps.isNext(e,i);for(let i;!A(e)&&
 (i=this.holes.takeNext(e,t));)this.ledger.change(e.id),await this.#i(e,i);this.holes.unpark(e,e.complete)}async#i(e,{message:t,
 derived:i}){let r=u(t)>e.complete+1?t.gap?.digest:e.digest;if(!(r&&await Yt(r,t))){if(i)return;if(r)return this.ledger.damaged(
 e,u(t))}if(this.gaps.cross(e,u(t)-1,r),!i&&this.ledger.acknowledges(e.id)&&this.#t(e,t),e.complete=u(t),e.digest=t.digest??
@@ -1304,13 +1307,13 @@ await this.revisions.redactCopies(e,t),!0;return!1}async#s(e){let{source:t={}}=e
 revises?.redacted,n=Math.max(1,u(t))-1;if(t.gone){if(!i||u(t)<i.floor)return;Ge(i,u(t)),i.left||se(i);return}if(!i&&r)return;
 i??=await this.ledger.create(t.timeline,n),i.left&&!r&&this.resets.readmit(i),i.refused=!1,await this.placeJoined(i,n),await this.
 raiseFloor(i,h(this.link.ahead.get(i.id)?.floor_seq_id));let o=Il(e),{message:a}=o;if(await this.take(i,o),this.gaps.keepOvertaken(
-i,a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===T.Restored;if(d&&!i.left)return Ge(i,i.complete+
+i,a),u(a)>i.complete&&!a.revises&&i.brought++,!r)return;let d=i.doubt===x.Restored;if(d&&!i.left)return Ge(i,i.complete+
 1);i.complete>=u(a)&&!d||(this.holes.keepRecall(i,a),(await this.ledger.shown(i,u(e.revises)))?.revision?.redacted||await this.
 revisions.revise(i,a))}async raiseFloor(e,t){if(t<=e.floor)return;await this.restore.keepUnverified(e,t),this.ledger.emit(
 {kind:"trimmed",timeline:e.id,from:e.floor,to:t});let i=f(1,t-1);this.ledger.drop(e,i),He(e,r=>_(r.gaps,i)),e.floor=t,e.
 wanted=_(e.wanted,i),e.uncounted=e.overtaken=!0,e.complete<i.last&&(e.id===this.ledger.inbox&&!e.fromNow&&this.link.setMissed(
 !0),e.complete=i.last,e.announced=Math.max(e.announced,i.last),e.digest="",this.outbox.forgetSent(e),await this.drain(e))}async fill(e,t,i){
-let r=[];for(let[n,o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(q(e)||!w(e.wanted,a)||w(e.
+let r=[];for(let[n,o]of t.entries()){let a=u(o);if(n>0&&(i=u(t[n-1])===a-1?t[n-1].digest:""),!(A(e)||!w(e.wanted,a)||w(e.
 intervals,a)||this.holes.wasRevised(e,a))){if(!await this.ledger.fitsBetween(e,o,i)){this.ledger.damaged(e,a);break}await this.
 ledger.put(e,o),a===e.complete&&(e.digest=o.digest??""),await this.outbox.echo(e,o),r=O(r,f(a,a))}}for(let n of r)this.ledger.
 emit({kind:"loaded",timeline:e.id,from:n.first,to:n.last})}async#n(e){let{timeline:t="",event:i,lifetime:r}=e.attributes??
@@ -1320,28 +1323,28 @@ a.dialog={...a.dialog,joinedMillis:Math.max(a.dialog?.joinedMillis??0,o)}}else i
 "removed"){if(this.outbox.endLeaves(t,o),n?.left||this.ledger.emit({kind:"left",timeline:t}),!n)return;await this.depart(
 n,(n.dialog?.joinedMillis??0)>o),n.leftAt=u(e),Vd(n,e.attributes),ra(n,r),await this.#o(n,e)}else i==="retention"?n?.left&&
 ra(n,r):i==="cleared"?n&&await this.#o(n,e):i==="deleted"&&await this.#r(t,o,n)}async#r(e,t,i){if(i?.dialog?.exists&&(i.
-dialog.joinedMillis??0)>t){if(!q(i)){i.audience=void 0;return}this.link.relist()}if(!i)return this.ledger.emit({kind:"de\
+dialog.joinedMillis??0)>t){if(!A(i)){i.audience=void 0;return}this.link.relist()}if(!i)return this.ledger.emit({kind:"de\
 leted",timeline:e,from:0});await this.resets.vanished(i,i.announced,!i.left),await this.depart(i)}async#o(e,{attributes:t={}}){
 let i=Ts(t.hidden_before_seq_id);i>(e.hiddenAt??0)&&(e.hiddenAt=i),await this.raiseFloor(e,Math.max(i,Ts(t.floor_seq_id)))}async#a(e,t,i){
 let{timeline:r="",role:n,first_seq_id:o}=t.attributes??{},a=Math.max(1,Ts(o));i||(i=await this.ledger.create(r,a-1),i.floor=
 a,i.joinedMillis=D(t.server_time)),this.resets.readmit(i),i.role=n,i.listed=!0,i.returned=!1,this.ledger.emit({kind:e,timeline:r,
 role:i.role,to:a}),await this.raiseFloor(i,a)}async placeJoined(e,t){e.joinedMillis&&(e.joinedMillis=void 0,await this.jump(
-e,t))}async depart(e,t=!1){t||(Lr(this.ledger,e,Ar(e)??{},Me),e.readAcked=e.read,e.unsentRead=e.unsentTags=void 0),e.doubt===
-T.Suspected&&(e.doubt=T.NoDoubt),e.joinedMillis=void 0,await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,
+e,t))}async depart(e,t=!1){t||(Lr(this.ledger,e,Ar(e)??{},Oe),e.readAcked=e.read,e.unsentRead=e.unsentTags=void 0),e.doubt===
+x.Suspected&&(e.doubt=x.NoDoubt),e.joinedMillis=void 0,await this.drain(e),this.resets.beginTurn(e),e.left=!0,e.leftAt=void 0,
 e.listed=!1,e.role=void 0,(!t||!e.dialog?.exists)&&(e.threads&&={...e.threads,...Hr}),e.audience=void 0,(this.ledger.account.
-missed||e.doubt===T.Restored)&&Ge(e,e.complete+1)}async takeRole(e,t){let i=Kr(t.preview?.role);if(i===e.role)return;if(!i)
+missed||e.doubt===x.Restored)&&Ge(e,e.complete+1)}async takeRole(e,t){let i=Kr(t.preview?.role);if(i===e.role)return;if(!i)
 return void await this.concludeRemoval(e);Object.assign(e,At);let r=e.role?"changed":"joined";e.role=i,(this.ledger.account.
 missed||e.returned)&&this.ledger.emit({kind:r,timeline:e.id,role:i,to:h(t.first_seq_id)}),e.returned=!1}async concludeRemoval(e){
 if(!e.unaccounted)return!1;this.ledger.emit({kind:"left",timeline:e.id});let{cleared:t,hiding:i}=e;return await this.depart(
 e,!0),Object.assign(e,{cleared:t,hiding:i}),!0}async jump(e,t,i=""){t>e.complete&&(e.complete=t,e.delivered=t,e.consumed=
 t,e.announced=Math.max(e.announced,t),e.counted=Math.max(e.counted,t),e.digest=i,this.outbox.forgetSent(e)),await this.drain(
 e)}async dropUnreached(e){let t=(e.unreached??0)>e.complete;e.left&&t&&Ui(e)&&(e.dropped=!0,await this.raiseFloor(e,Math.
-max(Re(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}};var Zh=200,ua=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",jn=class{constructor(e,t,i,r,n){this.ledger=
+max(De(e),u(e.newest))+1)),(e.left||!t)&&(e.unreached=void 0)}};var Zh=200,ua=100,em=1e4,tm=s=>s==="ARCHIVE_UNAVAILABLE"||s==="ARCHIVE_DAMAGED",jn=class{constructor(e,t,i,r,n){this.ledger=
 e;this.index=t;this.link=i;this.outbox=r;this.stream=n}pullPages(e){if(this.ledger.isFeed(e.id))for(let t of e.views.pages.
 splice(0))tt(e,t)}askViews(e){for(let t of e){let{pages:i,retryAt:r,wished:n,countAt:o}=t.views;this.ledger.now>=r&&(t.views.
 postponed=[]);for(let a of i){if(!t.views.postponed.includes(ps(a)))return this.#t(t,a);this.ledger.wakeAt(r)}if(Mi(n)){
 if(this.ledger.now>=o)return this.#s(t);this.ledger.wakeAt(o)}}}#e(e,t,i){let{turn:r,complete:n}=e;this.link.ask("select",
-t,async o=>{let a=o.problem,d=h((o.read?.timeline??o.count_tags)?.last_seq_id);e.turn!==r||q(this.ledger.change(e.id))||
+t,async o=>{let a=o.problem,d=h((o.read?.timeline??o.count_tags)?.last_seq_id);e.turn!==r||A(this.ledger.change(e.id))||
 a?.title==="PERMISSION_DENIED"&&await this.stream.concludeRemoval(e)||((a?a.title==="TIMELINE_NOT_FOUND":d<n)?se(e):!a||
 t.read&&tm(a.title)?await i(o):e.refused=this.link.failedFor(e,a))})}#t(e,t){let i={timeline:e.id,reader:this.ledger.config.
 user,...t.forward?{from_seq_id:String(t.first)}:{before_seq_id:String(t.last+1)},limit:Math.min(t.last+1-t.first,aa),with_summaries:!0,
@@ -1350,15 +1353,15 @@ e.views.unrevised=[t.forward?f(t.first,e.complete):f(1,t.last)],e.views.replied=
 this.ledger.stats.pulls++,this.#e(e,{read:i},async r=>{if(e.views.pages=[],!r.problem)return this.#i(e,t,r.read??{});e.views.
 postponed.push(ps(t)),e.views.retryAt=this.ledger.now+em})}async#i(e,t,i){let{timeline:r,messages:n=[]}=i;await this.stream.
 raiseFloor(e,Math.max(h(r?.first_seq_id),h(i.floor_seq_id)));let o=h(i.next_seq_id),a=t.forward&&o?f(o):f(1,o),d=_(_(e.views.
-unrevised,f(1,e.floor-1)),a),l=[];for(let[m,p]of n.entries()){let y=u(p),x=i.previous_digests?.[m];if(w(d,y)&&!w(e.intervals,
-y)){if(!x||!await this.ledger.fitsBetween(e,p,x)){this.ledger.damaged(e,y);break}await this.ledger.put(e,p),await this.outbox.
+unrevised,f(1,e.floor-1)),a),l=[];for(let[m,p]of n.entries()){let y=u(p),T=i.previous_digests?.[m];if(w(d,y)&&!w(e.intervals,
+y)){if(!T||!await this.ledger.fitsBetween(e,p,T)){this.ledger.damaged(e,y);break}await this.ledger.put(e,p),await this.outbox.
 echo(e,p),l=O(l,R(y)),y===e.complete&&(e.digest=p.digest??"")}d=_(d,R(y))}for(let m of l)this.ledger.emit({kind:"loaded",
-timeline:e.id,from:m.first,to:m.last});if(q(e))return;h(r?.last_seq_id)===e.complete&&(e.digest||=r?.digest??""),d=e.views.
+timeline:e.id,from:m.first,to:m.last});if(A(e))return;h(r?.last_seq_id)===e.complete&&(e.digest||=r?.digest??""),d=e.views.
 replied.reduce(_,d);let c=ie(e,t);d.length>0&&this.index.storeSelection(e,{...c,gaps:d.reduce(O,c.gaps)}),await this.index.
 takeSummaries(e,n.map(u),i.summaries??[],h(r?.last_seq_id))}async takeReacted({timeline:e,last_seq_id:t,summaries:i=[],incomplete:r}){
-let n=this.ledger.known(e);if(!n)return;let o=h(t),{asking:a,reacted:d,toldTo:l}=n.views,c=q(n)||o<Math.max(d,l);n.views.
+let n=this.ledger.known(e);if(!n)return;let o=h(t),{asking:a,reacted:d,toldTo:l}=n.views,c=A(n)||o<Math.max(d,l);n.views.
 toldTo=Math.max(l,o),r&&(ut(n),n.untold=O(n.untold,f(n.complete+1,o)));let m=this.outbox.operations.filter(p=>p.timeline===
-n.id&&!p.reason);for(let p of i){let y=u(p);y>n.complete?n.untold=O(n.untold,R(y)):c||m.some(x=>H(x)?.target===y)?ut(n,R(
+n.id&&!p.reason);for(let p of i){let y=u(p);y>n.complete?n.untold=O(n.untold,R(y)):c||m.some(T=>H(T)?.target===y)?ut(n,R(
 y)):(a.summaries=_(a.summaries,R(y)),await this.index.takeReactions(n,p,o))}}#s(e){let{wished:t}=e.views,i=[...t.tags].slice(
 0,ua),r=[];for(let o of t.summaries)for(let a=o.first;a<=o.last&&r.length<ua;a++)r.push(a);r.length<ua&&(e.views.countAt=
 this.ledger.now+Zh),e.views.asking=ye(t.summaries,i);let n={timeline:e.id,reader:this.ledger.config.user,tags:i,seq_ids:r.
@@ -1368,17 +1371,17 @@ a.tag);for(let a of e.views.asking.tags)e.views.fresh.tags.add(a)})}};var ql=256
 e;this.index=t;this.link=i;this.blocks=r;this.outbox=n}async viewOf(e,t){let[i,...r]=await this.windowOf(e,t),n=await this.#e(
 e,t,i),o=await this.#a(e,t,i),a=n?ye():o;return r.length===0&&!Mi(a)?[i]:[i,()=>{let{wished:l}=e.views;for(let c of r)this.
 ledger.change(e.id).views.pages.push(c);l.summaries=a.summaries.reduce(O,l.summaries);for(let c of a.tags)l.tags.add(c);
-this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(j(e),Te(t.tag)+1),n=this.#t(e,t),o=Math.min(
+this.ledger.pending.add(e)}]}async windowOf(e,t){let{around:i=0}=t,r=Math.max(j(e),_e(t.tag)+1),n=this.#t(e,t),o=Math.min(
 i||t.last||n,n),a=await this.#i(e,t,f(r,o)),d=i?await this.#s(e,t,f(Math.max(r,o+1),e.complete)):rm,l=[...a.pages,...d.pages],
-c=t.optimistic?this.outbox.operations:[],m=[...a.messages,...d.messages].map(A=>us(A,c)),p=Math.min(i,e.announced)>e.complete&&
-!e.left,y=this.outbox.operations.filter(A=>A.timeline===e.id&&Td(t,A)&&!Zs(e,A)&&!(d.more&&A.kind==="append")),x=m.filter(
-A=>this.blocks.has(A.sender)).map(u),F={timeline:e.saved,messages:m,pending:y.map(A=>({...A})),loading:l.length>0||p,older:a.
-more,...i>0&&{newer:d.more},...x.length>0&&{blocked:x}};e.views.void=[...a.reactions,...d.reactions].reduce(O,e.views.void);
+c=t.optimistic?this.outbox.operations:[],m=[...a.messages,...d.messages].map(E=>us(E,c)),p=Math.min(i,e.announced)>e.complete&&
+!e.left,y=this.outbox.operations.filter(E=>E.timeline===e.id&&Td(t,E)&&!Zs(e,E)&&!(d.more&&E.kind==="append")),T=m.filter(
+E=>this.blocks.has(E.sender)).map(u),F={timeline:e.saved,messages:m,pending:y.map(E=>({...E})),loading:l.length>0||p,older:a.
+more,...i>0&&{newer:d.more},...T.length>0&&{blocked:T}};e.views.void=[...a.reactions,...d.reactions].reduce(O,e.views.void);
 let U=nm(e,d.void.reduce(O,a.void));U>0&&l.length===0&&this.#n(e)&&l.push({...t,...f(Math.max(r,U-ql),U)});let de=!!e.withheld.
-until&&this.ledger.isFeed(e.id);return[F,...l.filter(A=>!de&&!om(e,A))]}async#e(e,t,i){if(!(!t.last&&!t.around&&!t.tag)||
+until&&this.ledger.isFeed(e.id);return[F,...l.filter(E=>!de&&!om(e,E))]}async#e(e,t,i){if(!(!t.last&&!t.around&&!t.tag)||
 i.messages.length>0||!(i.loading||e.left)||this.ledger.isFeed(e.id))return!1;for(let{last:n}of e.intervals.slice(-im).reverse()){
 let[o]=await this.windowOf(e,{...t,last:n});if(o.messages.length!==0)return Object.assign(i,o,{loading:i.loading}),!0}return!1}#t(e,t){
-return t.around||t.tag?e.complete:this.#n(e)&&!e.allowance&&e.announced>e.complete+sm?e.announced:Re(e)}async#i(e,t,i){let r=await this.
+return t.around||t.tag?e.complete:this.#n(e)&&!e.allowance&&e.announced>e.complete+sm?e.announced:De(e)}async#i(e,t,i){let r=await this.
 index.readBack(e,t,i,Math.max(0,t.count),this.#r(e,t)),{next:n}=r,o=r.lacks>0&&n>=i.first&&!e.left,a=o?Math.max(i.first,
 n+1-this.#o(r)):n+1,d=a>i.first&&(!e.left||!!w(e.intervals,a-1));return{...r,more:d,pages:o?[{...t,...f(a,n)}]:[]}}async#s(e,t,i){
 let r=await this.index.readForward(e,t,i,Math.max(0,t.after??0),this.#r(e,t)),{next:n}=r,o=n<=i.last&&(!e.left||!!w(e.intervals,
@@ -1397,12 +1400,12 @@ left&&(Jt(e,c)??y);F.length+m.count===0&&!U||(t.summaries[c]={reactions:F,replie
 U&&(t.summaries[c].following=!0))}return d}};function nm(s,e){let t=s.unsummed?.reduce(_,e)??e;return s.views.void=t.reduce(
 O,s.views.void),t.reduce(_,e).at(-1)?.last??0}function om(s,e){let t=i=>i.first===e.first&&i.last===e.last&&i.forward===
 e.forward;return s.views.pages.some(i=>zt(i,e)&&t(i))?!0:!w(s.intervals,ps(e))&&zo(s.wanted.reduce(O,s.intervals),e)}function jl(s){let e=new dn(s),t=new Vr(s),i=new Pr(s,t),r=new fn(s),n=new gn(s,t,r),o=new Tn(s,t,r,n),a=new wn(s,r),d=new Wr(
-s,t,i,r),l=new tn(s,e),c=new en(s,r,l),m=new En(s,t),p=new In(s,l,m),y=new Ln(s,t,r,n,a,m),x=new An(s,e,t),F=new qn(s,e,
-t,r,a,m,x,p,y),U=new Cn(s,t,r,x,F),de=new nn(s,t),A=new rn(s,t),ee=new an(s,t,de),le=new on(s,t,m,y,F,U,A),qe=new _n(s,t,
+s,t,i,r),l=new tn(s,e),c=new en(s,r,l),m=new En(s,t),p=new In(s,l,m),y=new Ln(s,t,r,n,a,m),T=new An(s,e,t),F=new qn(s,e,
+t,r,a,m,T,p,y),U=new Cn(s,t,r,T,F),de=new nn(s,t),E=new rn(s,t),ee=new an(s,t,de),le=new on(s,t,m,y,F,U,E),qe=new _n(s,t,
 a,m,y,F),je=new cn(s,t,F),Fe=new hn(s,t,je),ze=new mn(s,e,t),st=new Qr(s,e,t,r),fe=new Yr(s,t,r,a,y,F,je),Ke=new Zr(s,t,
 i,r,y,fe),ii=new Mn(s,t,r,Ke),Q=new jn(s,e,t,r,F),vt=new Fn(s,e,t,i,r),si=new Rn(s,t);return{ledger:s,link:t,outbox:r,audiences:n,
 sender:o,expiry:c,holes:m,resets:y,stream:F,subscriptions:ee,pulls:le,repair:qe,marks:je,reports:Fe,tagMarks:ze,cursors:fe,
-dialogs:Ke,settings:ii,pages:Q,views:vt,blocks:i,threads:st,copies:d,space:si,catchUps:U,channels:de,allowances:A}}async function Fl(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
+dialogs:Ke,settings:ii,pages:Q,views:vt,blocks:i,threads:st,copies:d,space:si,catchUps:U,channels:de,allowances:E}}async function Fl(s,e){await s.link.takeAnswer(e);let t=s.sender.takeEchoed();t&&await s.stream.takePushed({messages:[t]})}
 async function Ul(s,e){let t=e.head??e.caught_up??e.trimmed;if(e.messages)await s.stream.takePushed(e.messages);else if(e.
 confirmed)s.reports.takeConfirmation(h(e.confirmed));else if(e.report_failed)s.reports.takeFailure(e.report_failed);else if(t){
 let i=s.ledger.known(t.timeline);if(!i)return;e.head?s.stream.head(i,u(t)):e.caught_up?await s.stream.caughtUp(i,u(t)):await s.
@@ -1413,7 +1416,7 @@ e.dialogs_changed):(e.signal?!s.blocks.has(e.signal.sender):e.presence??e.receip
 othing to change: give a type, a payload, attributes or tags"),v(!!e&&!e.revises&&!e.revision?.redacted,"target","must b\
 e a message that the device has: load it, or give the whole content and set replace");let{type:i,payload:r,attributes:n}=J(
 e),o=a=>s.attributes?.[a]===""&&a!==Ue&&a!==he;return{...s,type:s.type||i,payload:s.payload??r,attributes:B({...n,...s.attributes},
-o)}}var Bl=16,am=4096,Wl=s=>xe(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Hl(s,e){if(e.kind===
+o)}}var Bl=16,am=4096,Wl=s=>Te(s).replace(/\+/g,"-").replace(/\//g,"_").replace(/=/g,"");async function Hl(s,e){if(e.kind===
 "recall"||e.attributes?.[$t]!==void 0)return e;s.account.saltKey||(s.account.saltKey=Wl(Js(Bl)),s.storeAccount());let t=await ai(
 te(`${s.account.saltKey}
 ${e.timeline}
@@ -1427,17 +1430,17 @@ i,r]=[s.timelines.get(t.timeline),xn(e,t)];return r?fl(r):i&&t.kind==="edit"?s.s
 n.state!=="sent"&&!n.adrift),i=n=>!n.refused&&!n.unackable&&!!n.left&&s.marks.clearsByUpdate(n),r=[...s.ledger.timelines.
 values()].some(i);return{listLoaded:!!(s.ledger.account.listed||s.ledger.account.token),caughtUp:s.link.up&&s.link.hasWholeInbox()&&
 s.dialogs.isCurrent()&&!e.some(dm),sent:!t&&!r&&!s.blocks.hasUnsent()&&!e.some(lm)}}function dm(s){return s.priority>k.Background&&
-!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==T.NoDoubt||!!s.joinedMillis||s.announced>s.complete&&!s.fromNow}function lm(s){
+!s.listed&&!s.unfollowable&&!s.heard||s.doubt!==x.NoDoubt||!!s.joinedMillis||s.announced>s.complete&&!s.fromNow}function lm(s){
 let e=s.unsent??s.unsentTags??s.unsentFollows;return $e(s)||!!s.hiding&&!s.unackable||!!e&&!s.unsettable}var cm=32;function Kl(s){let e=new Map,t=[...s.ledger.pending].sort((i,r)=>r.priority-i.priority||W(i.id,r.id));s.allowances.
 allot(t),s.channels.choose(t);for(let i of t){let r=s.channels.has(i),n=i.announced>i.complete&&s.allowances.awaitsList(
-i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(y,x)=>{!x||i.refused||i.left&&y!=="clear"||(a=
-!0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===T.NoDoubt;d("verify",!l);let c=Gd(s.ledger,
+i)||s.holes.holds(i),o=s.dialogs.holdsInbox(i),a=n||o||r&&!i.subscribed,d=(y,T)=>{!T||i.refused||i.left&&y!=="clear"||(a=
+!0,e.has(y)||e.set(y,[]),e.get(y).push(i))};s.pages.pullPages(i);let l=i.doubt===x.NoDoubt;d("verify",!l);let c=Gd(s.ledger,
 i);d(s.subscriptions.opens(i)?"open":"subscribe",l&&!c&&!o&&s.subscriptions.lacks(i)),d("unsubscribe",(i.priority===k.Background||
 Hi(i))&&i.subscribed&&!r);let m=l&&(c||i.stale&&!$e(i)||!!i.joinedMillis);a||=m,d("count",m&&(!i.joinedMillis||s.link.hasWholeInbox())),
-d("pull",!n&&!q(i)&&(i.announced>i.complete||Et(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
+d("pull",!n&&!A(i)&&(i.announced>i.complete||Et(i).length>0)),d(s.link.v2?"report":"ack stored",s.marks.owesStored(i)||s.
 reports.carriesRead(i)),a||=s.marks.holdsRead(i);let p=s.marks.clearsByUpdate(i);d("ack read",l&&!p&&$e(i)&&!s.reports.carriesRead(
 i)&&!s.marks.holdsRead(i)),d("hide",l&&!p&&!i.unackable&&!!i.hiding&&!i.cleared),a||=!!i.unsent,d("update",l&&!!i.unsent&&
-s.settings.mayUpdate(i)),d("audience",l&&s.audiences.needsAudience(i)),d("select",!q(i)&&(i.views.pages.length>0||Mi(i.views.
+s.settings.mayUpdate(i)),d("audience",l&&s.audiences.needsAudience(i)),d("select",!A(i)&&(i.views.pages.length>0||Mi(i.views.
 wished))),d("mark tags",l&&!!i.unsentTags&&!i.unsettable),a||=!!i.unsentFollows,d("follow",l&&!!i.unsentFollows&&s.threads.
 maySendFollows(i)),d("list threads",l&&!!i.threads?.partial),d("clear",p&&!i.unackable&&(l||!!i.left)),a||s.ledger.pending.
 delete(i)}return e}async function Jl(s){if(s.ledger.now<s.link.pausedUntil)return s.ledger.wakeAt(s.link.pausedUntil);if(s.
@@ -1483,9 +1486,9 @@ return{...this.#e.ledger.stats}}timeline(e){return this.#e.ledger.timelines.get(
 ledger.timelines.values(),i=>i.saved),t=i=>parseFloat(i.newest?.server_time?.slice(19)??"")||0;return e.sort((i,r)=>+!i.
 pinned-+!r.pinned||r.activityMillis-i.activityMillis||t(r)-t(i)||W(i.id,r.id))}blocks(){return this.#e.blocks.users()}outbox(){
 return this.#e.outbox.operations.map(e=>({...e}))}messages(e,t=f(1)){let i=this.#e.ledger.timelines.get(e);return this.#r(
-async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger.timelines.get(e)??Fi(_e(e),_e(e)),[n,o]=await this.#r(
+async()=>i?this.#e.ledger.read(i,t):[])}async window(e,t,i){let r=this.#e.ledger.timelines.get(e)??Fi(Me(e),Me(e)),[n,o]=await this.#r(
 ()=>this.#e.views.windowOf(r,{last:t,count:i}));return o?[n,f(o.first,o.last)]:[n]}async view(e,t,i){let r=this.#e.ledger.
-timelines.get(t)??Fi(_e(t),_e(t)),[n,o]=await this.#r(()=>this.#e.views.viewOf(r,i));return this.#e.space.keepWindow(i,n),
+timelines.get(t)??Fi(Me(t),Me(t)),[n,o]=await this.#r(()=>this.#e.views.viewOf(r,i));return this.#e.space.keepWindow(i,n),
 [n,o&&await this.#o(e,o)]}setClockOffset(e,t){return this.#o(e,i=>i.expiry.setClockOffset(t))}clockWasSetBack(e){this.#e.
 ledger.setBack=e}mayHaveExpired(e){return this.#e.expiry.isDue(e)}tick(e){return this.#o(e,()=>{})}connected(e){return this.#o(
 e,t=>rc(t,!1))}welcomed(e){return this.connected(e)}hello(e){let t=this.#e.link.v2&&!this.#e.link.answered;return this.#o(
@@ -1502,7 +1505,7 @@ imeline","must be a conversation of the user with collapsed threads"),X("root",i
 the SeqId of a message"),this.#s(e,t,o=>oa(o,i,r))}async setBlocked(e,t,i){return this.#e.blocks.check(t,i),this.#o(e,r=>r.
 blocks.set(t,i))}async markTagRead(e,t,i,r){return Wt("tag",[i]),this.#i(e,t,r,n=>n.tagMarks.markTagRead(t,i,r))}async markUnread(e,t,i){
 return X("seq",i),v(i>0,"seq","must be the SeqId of the first message that is unread again"),this.#t(e,t,({ledger:r})=>this.
-timeline(t).left?Di(r,t,Me):rl(r.change(t),i))}async updateDialog(e,t,i){Cs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(
+timeline(t).left?Di(r,t,Oe):rl(r.change(t),i))}async updateDialog(e,t,i){Cs(i);let r=this.#e.settings.unsentAfter(t,i);return this.#s(
 e,t,n=>{n.unsent=r,Ri(n,{settings:Kt({},i)})})}async clear(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.
 change(t),!1,i.outbox.waiting(t)))}async hide(e,t){return this.#n(t),this.#t(e,t,i=>i.marks.clear(i.ledger.change(t),!0,
 i.outbox.waiting(t)))}async forget(e,t){return this.#n(t),this.#s(e,t,i=>this.#e.resets.forget(i))}async evict(e,t){let i=this.#e.
@@ -1510,7 +1513,7 @@ ledger.timelines.get(t),r=i?this.#e.space.objection(i):"";return v(!r,"timeline"
 return this.#r(()=>this.#e.space.usage())}keepUnconsumed(e){this.#e.space.consumed.add(e)}progress(){return zl(this.#e)}markConsumed(e,t,i,r){
 return this.#s(e,t,n=>{n.consumed===i&&(n.consumed=Math.min(r,n.complete))})}async submit(e,t,{salted:i=!1}={}){let r=await Gl(
 this.#e,e,t,n=>this.#r(n));return this.#o(e,async n=>{if(!r)return;let o=n.ledger.timelines.get(t.timeline)??await n.ledger.
-create(t.timeline,0);n.settings.replaceMute(r);let a=t.kind==="append"?L(t):0;Jt(o,a)===!1&&oa(n.ledger.change(o.id),a,!0),
+create(t.timeline,0);n.settings.replaceMute(r);let a=t.kind==="append"?I(t):0;Jt(o,a)===!1&&oa(n.ledger.change(o.id),a,!0),
 await $l(n,o,r,i)})}retry(e,t,i){return this.#o(e,r=>r.outbox.retry(t,i))}discard(e,t,i){return this.#o(e,r=>{let n=r.outbox.
 operation(t,i);n&&bl(r.ledger,r.outbox,n)})}#t(e,t,i){return this.#o(e,r=>this.timeline(t)?i(r):Di(r.ledger,t,"UNKNOWN_T\
 IMELINE"))}#i(e,t,i,r){return X("seq",i),i>0?this.#t(e,t,r):this.#o(e,r)}#s(e,t,i){return this.#o(e,r=>{let n=r.ledger.change(
@@ -1523,7 +1526,7 @@ expire(),r.outbox.takeMuteChange()&&r.settings.outdate(),r.settings.wake(),r.lin
 commit()})}};async function fa(s,e,t){s.ledger.timelines.has(e)||((await s.ledger.create(e,0)).fromNow=t),s.ledger.timelines.
 get(e).priority===k.Background&&(s.ledger.change(e).priority=k.Followed)}async function fm(s,e){if((s.ledger.timelines.get(
 e.id)??e)!==e||(s.ledger.out.changed.push(e.id),!s.ledger.timelines.has(e.id)))return;await s.catchUps.skipBlindly(e),await s.
-stream.dropUnreached(e),e.clearedIds&&!q(e)&&await s.marks.clearArrived(e,s.outbox.waiting(e.id)),s.ledger.storePreview(
+stream.dropUnreached(e),e.clearedIds&&!A(e)&&await s.marks.clearArrived(e,s.outbox.waiting(e.id)),s.ledger.storePreview(
 e),e.floor!==e.saved?.floor&&Dt(e),await Bd(s.ledger,e),await s.threads.settleThreads(e),e.newestBlocked=s.blocks.has(e.
 newest?.sender)||void 0,s.outbox.forgetSent(e),await Tl(s.ledger,s.outbox,e),e.left&&s.resets.settleLeft(e),e.stale&&=!s.
 ledger.isFeed(e.id),!e.saved&&s.ledger.account.forgotten?.includes(e.id)&&(s.link.setForgotten(e.id,!1),s.link.relist()),
@@ -1572,7 +1575,7 @@ ced")return this.#i.add(e,t);let r={resolve:t,reject:i??xt};return this.#$(r).ca
 this.#s.handlers.set(e,t),this.#m.keepUnconsumed(e),this.#P(async()=>this.#H(this.#m.timelines().map(i=>i.id)))}leave(e){
 this.#n.watch(e,[[],[]]),this.#P(()=>this.#r.apply(this.#r.priorities.leave(e)))}close(e=()=>this.#w()){return this.#u?this.#u.
 then(()=>this.close(e)):(this.#P(async()=>this.#y=!0),this.#T(e))}abandon(){let e=this.#w();return this.#t.setOnline(!1),
-e}#w(){return this.#e.take(async()=>this.#e.fail(ke())).catch(Es)}async#T(e){if(!this.#x)return e();let t=new Promise(i=>{
+e}#w(){return this.#e.take(async()=>this.#e.fail(xe())).catch(Es)}async#T(e){if(!this.#x)return e();let t=new Promise(i=>{
 let r=setTimeout(i,gm);this.#R((n,o)=>(this.#f=()=>{clearTimeout(r),i()},n.flush(o,!0)))});return this.#u=t.then(e).finally(
 ()=>this.#u=this.#f=void 0),this.#u}get#x(){let{phase:e,receiptsOnScreen:t}=this.#t.status;return e==="online"&&!!t}#_(e){
 return this.#e.take(async()=>{let t=await this.#m.flush(this.#M(),!1);return this.#d?.upgraded&&t.frames.push(e),this.#L(
@@ -1592,7 +1595,7 @@ listLoaded&&this.#a.caughtUp&&this.#d?.alive&&!this.#o.waiting)return;let{listLo
 t&&!this.#a.listLoaded&&this.#F(),this.#A({listLoaded:t,caughtUp:!!this.#d?.alive&&(i||this.#a.caughtUp)}),this.#o.review(
 this.#t.status,i&&r),!(!e||!i||!this.#o.waiting||this.#m.awaitsConfirmation())&&this.#L(await this.#m.flush(this.#M(),!0),
 !1)}#F(){let e=i=>this.#m.timeline(i)?.priority,t=()=>new Set(this.#n.shown.all);this.#P(()=>this.#r.apply(this.#r.priorities.
-review(t(),e,this.#a.listLoaded)))}async#E(e){let t=()=>this.#e.take(async()=>{if(this.#y)throw ke();return this.#m.mayHaveExpired(
+review(t(),e,this.#a.listLoaded)))}async#E(e){let t=()=>this.#e.take(async()=>{if(this.#y)throw xe();return this.#m.mayHaveExpired(
 this.#M())&&await this.#S((i,r)=>i.tick(r)),e(this.#m)});return t().catch(i=>this.#e.disk.readOnly?t():Promise.reject(i))}#M(){
 return this.#p=Math.max(this.#p,this.#v-Date.now()),this.#m.clockWasSetBack(this.#p),this.#v=Date.now()+this.#p}async#S(e){
 this.#L(await e(this.#m,this.#M()))}#U(e){return this.#e.take(()=>this.#S(e))}#b(e){return this.#W(()=>this.#S(e))}#W(e){
@@ -1615,7 +1618,7 @@ react",e,t,i)}async#s(e,t,i,r){return X("seq",i),Ne("key",r,64),this.send(t,{typ
 return this.submit({kind:"leave",timeline:e})}set(e,t){return this.send(this.settings,{type:e,payload:t})}prepare(e){Zl(
 e);let t=e.kind==="append"?new Date(Date.now()+this.#t.clockOffset).toISOString():"";return{...e,id:e.id||oi(),clientTime:e.
 clientTime||t}}async submit(e){let t=this.prepare(e),i=t.replace||t.kind==="edit"&&t.merge===!1,r=t.merge||t.kind==="edi\
-t"&&!i,n=r&&(t.payload??null)===null?void 0:xe(t.payload??""),o=fd(t);return t.kind==="append"&&!(he in o)&&this.#i.reset(
+t"&&!i,n=r&&(t.payload??null)===null?void 0:Te(t.payload??""),o=fd(t);return t.kind==="append"&&!(he in o)&&this.#i.reset(
 t.timeline),await this.#t.run("submit",{...t,payload:n,attributes:o,merge:r,replace:i}),t.id}retry(e,t){return this.#t.run(
 "retry",e,t)}discard(e,t){return this.#t.run("discard",e,t)}async follow(e,t){Xe(e);let i=Object.values(k).includes(t)&&
 e!==this.inbox;return v(i,"priority","must be 0 to 2, and not be given for the inbox"),this.#t.run("follow",e,t)}async load(e,t){
@@ -1632,7 +1635,7 @@ updateDialog(e,t)}clear(e){return this.#t.run("clear",e)}hide(e){return this.#t.
 e,t),this.#t.run("watch",[...e],[...t])}async call(e){return Bo(e),this.#t.run("call",e)}async search(e){return Bo({search:e}),
 this.#t.run("search",e)}async setTyping(e,t){Xe(e),v(typeof t=="boolean","typing","must be true or false");let i=this.#i.
 next(e,t);i&&await this.signal(e,i).catch(r=>{if(this.#i.reset(e),r.reason!=="OFFLINE")throw r})}async signal(e,t,i=""){
-Ds({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:xe(i)};dd(e,t,r.payload),await this.#t.run("ca\
+Ds({type:t,payload:i});let r={timelines:[e],sender:this.#e,type:t,payload:Te(i)};dd(e,t,r.payload),await this.#t.run("ca\
 ll",{signal:r},!0)}setOnline(e){return this.#t.run("setOnline",e)}async sync(e={}){return sc(e),Pd(this.#t,e)}async suspend(){
 return this.#t.suspend()}async resume(){return this.#t.resume()}stats(){return this.#t.run("stats")}async messages(e,t){
 return t!==void 0&&ma(t),this.#t.run("messages",e,t)}status(e){return this.#t.observe({of:"status"},e)}outbox(e){return this.#t.
@@ -1671,9 +1674,9 @@ observations.delete(e.id)}}#n(e){this.term.over.aborted||this.host.say(e)}#r(e){
 ening",from:this.term.id,to:e,live:!0,offline:t?.offline})}#o(e){this.term.over.aborted||(this.#t=[...this.#e.keys()].filter(
 t=>t!==this.host.id),this.#n({is:"failed",from:this.term.id,error:e}))}#a(e,t,i){let r=this.#i,n=this.#l(e),o=this.term.
 id,a=p=>this.#n({is:"result",from:o,to:e,id:t,result:p}),d=p=>this.#n({is:"result",from:o,to:e,id:t,error:ot(p)});if("qu\
-ery"in i){let p=x=>this.#d(x,a),y=i.query.of==="status"?p:a;return void n.observations.set(t,r.observe(i.query,y,d))}let{
+ery"in i){let p=T=>this.#d(T,a),y=i.query.of==="status"?p:a;return void n.observations.set(t,r.observe(i.query,y,d))}let{
 command:l,args:c}=i;l==="setOnline"&&this.#n({is:"online",from:o,online:!!c[0]});let m=l==="watch"||l==="follow"||l==="f\
-ollowAgain";r.run(l,...m?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(ot(ke())))}#d(e,t){let i=async()=>{e.phase===
+ollowAgain";r.run(l,...m?[...c,e]:c).then(a,d).then(()=>l==="logout"&&this.#o(ot(xe())))}#d(e,t){let i=async()=>{e.phase===
 "stopped"&&await this.#i.options.store.scan("","").catch(()=>{})};this.#s=this.#s.then(i).then(()=>t(e))}#l(e){let t=this.#e.
 get(e);if(t)return t;let i={observations:new Map};this.#e.set(e,i);let r=()=>{this.#e.delete(e),i.observations.forEach(n=>n()),
 this.#i.leave(e)};return this.#c(e,this.term.over,r).catch(()=>{}),i}#c(e,t,i){return navigator.locks.request(`${this.host.
@@ -1711,8 +1714,8 @@ note(e,t),i)))}#v(e,t){return new Promise((i,r)=>{this.#s.signal.throwIfAborted(
 t)},resolve:i,reject:r})})}observe(e,t,i){let r=this.#m({request:{query:e},resolve:t,reject:i??xt});return this.#s.signal.
 aborted?this.#D(r):this.#u&&e.of==="status"&&queueMicrotask(()=>this.#k(r,this.status)),()=>{this.#r.delete(r),this.#l&&
 this.#w({is:"unsubscribe",from:this.#e,to:this.#l,id:r})}}consume(e,t){this.#o.set(e,t),this.#c?.consume(e,t)}async close(){
-this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#O(ke());this.#c?await this.#c.close(e):e(),await this.#n}async#p(){
-await this.#n,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw ke();let t=await(this.options.
+this.#l&&await this.run("markRead","",0).catch(()=>{});let e=()=>this.#O(xe());this.#c?await this.#c.close(e):e(),await this.#n}async#p(){
+await this.#n,await navigator.locks.request(this.#t,{ifAvailable:!0},async e=>{if(!e)throw xe();let t=await(this.options.
 store??va)(this.#t);await pi(t).finally(()=>t.close?.())})}#m(e){let t=++this.#d;return this.#r.set(t,e),this.#l&&this.#g(
 t,e),t}#g(e,{request:t}){this.#w({is:"request",from:this.#e,to:this.#l,id:e,request:t})}#w(e){this.#s.signal.aborted||((!e.
 to||e.to!==this.#e&&e.to!==this.#c?.term.id)&&this.#i.postMessage(e),queueMicrotask(()=>this.#T(e)))}#T(e){if(!this.#s.signal.
@@ -1740,7 +1743,7 @@ Object.entries({PERMISSION_DENIED:jt("not-allowed","You are not allowed to do th
 s not accepted."),INVALID_ARGUMENT:jt("invalid","This is too large, or not allowed in this form."),REDACTED:Ta,MESSAGE_NOT_FOUND:Ta,
 TIMELINE_NOT_FOUND:Ta,GAVE_UP:uc,OFFLINE:uc,STORE:hc,READ_ONLY:hc,CORRUPT:mc,NEWER:mc,UNAUTHENTICATED:_a,CREDENTIALS_ENDED:_a,
 SIGNED_OUT:_a,[lt]:qt("conflict","The message was changed meanwhile."),[V]:jt("lost","The server has lost the message th\
-at this refers to."),[me]:qt("inherited","This device was restored from a backup, in which this was not yet sent."),[Me]:qt(
+at this refers to."),[me]:qt("inherited","This device was restored from a backup, in which this was not yet sent."),[Oe]:qt(
 "outdated","A newer change has overtaken this."),[Je]:qt("participants-changed","The server was restored, and the member\
 s may have changed.")}));function Ft({reason:s,detail:e},t){let i=km.get(s)??qt("other","Something went wrong.");return s===
 "REFUSED"&&e?{...i,text:e}:s!=="PERMISSION_DENIED"?i:t?.left?jt("left","You are no longer in this conversation."):t?.role===
@@ -1815,7 +1818,7 @@ void 0,this.#c()),this.listener.frame(e)}#c(){if(this.#n)return;this.#n=!0;let e
 let e=[...this.#t],t=Jn(this.#t);e.length-=this.#t.length,this.#r=e.find(a=>a.renew);let i={signal:this.#e.signal,keepalive:!!e[0].
 report&&t.length<=Pm},r=await Qn(this.patience,t.length,Is(this.#s,this.#i,t,i));if(r.ok)return;let n=await qs(r),o={title:Pt,
 status:409,retry_after_millis:1e3};for(let{id:a,append:d,accept_echo:l}of[...e,...this.#t])d&&l&&this.listener.frame({id:a,
-problem:o});if(I(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Da(s){let e=!1,t=new yi;return hr(s,(i,r)=>{let n=()=>new Ra(i,r,t);return e?(e=!1,n()):new io(i,r,t,{now:n,next:()=>e=
+problem:o});if(q(n))return this.listener.frame({goodbye:n});throw this.downgrade.next(),new et}};function Da(s){let e=!1,t=new yi;return hr(s,(i,r)=>{let n=()=>new Ra(i,r,t);return e?(e=!1,n()):new io(i,r,t,{now:n,next:()=>e=
 !0})})}var wc=9e4,Ra=class{constructor(e,t,i){this.listener=t;this.patience=i;this.pongTime=15e3;this.clockStep=1e3;this.#e=
 new AbortController;this.#s=Promise.resolve();this.#n=!1;this.#r=wc;this.#t={gateway:e,closed:this.#e.signal,hello:{},watch:{},
 following:new Map,streams:new Set,tell:r=>t.frame(r),fail:r=>t.closed(r),reopenSoon:()=>this.#a()},this.#i=new eo(this.#t)}#e;#t;#i;#s;#n;#r;send(e){
@@ -1864,24 +1867,24 @@ n=null)}s.selectedIndex=t}}},Ns=1,Mc=11,Oc=3,Sc=8;function Ut(){}function Nm(s){
 "HTML"){var n=i;i=ae.createElement("html"),i.innerHTML=n}else if(t.nodeName==="BODY"){var o=i;i=ae.createElement("html"),
 i.innerHTML=o;var a=i.querySelector("body");a&&(i=a)}else i=jm(i);else i.nodeType===Mc&&(i=i.firstElementChild);var d=r.
 getNodeKey||Nm,l=r.onBeforeNodeAdded||Ut,c=r.onNodeAdded||Ut,m=r.onBeforeElUpdated||Ut,p=r.onElUpdated||Ut,y=r.onBeforeNodeDiscarded||
-Ut,x=r.onNodeDiscarded||Ut,F=r.onBeforeElChildrenUpdated||Ut,U=r.skipFromChildren||Ut,de=r.addChild||function(S,P){return S.
-appendChild(P)},A=r.childrenOnly===!0,ee=Object.create(null),le=[];function qe(S){le.push(S)}function je(S,P){if(S.nodeType===
-Ns)for(var K=S.firstChild;K;){var E=void 0;P&&(E=d(K))?qe(E):(x(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
-y(S)!==!1&&(P&&P.removeChild(S),x(S),je(S,K))}function ze(S){if(S.nodeType===Ns||S.nodeType===Mc)for(var P=S.firstChild;P;){
+Ut,T=r.onNodeDiscarded||Ut,F=r.onBeforeElChildrenUpdated||Ut,U=r.skipFromChildren||Ut,de=r.addChild||function(S,P){return S.
+appendChild(P)},E=r.childrenOnly===!0,ee=Object.create(null),le=[];function qe(S){le.push(S)}function je(S,P){if(S.nodeType===
+Ns)for(var K=S.firstChild;K;){var L=void 0;P&&(L=d(K))?qe(L):(T(K),K.firstChild&&je(K,P)),K=K.nextSibling}}function Fe(S,P,K){
+y(S)!==!1&&(P&&P.removeChild(S),T(S),je(S,K))}function ze(S){if(S.nodeType===Ns||S.nodeType===Mc)for(var P=S.firstChild;P;){
 var K=d(P);K&&(ee[K]=P),ze(P),P=P.nextSibling}}ze(t);function st(S){c(S);for(var P=S.firstChild;P;){var K=P.nextSibling,
-E=d(P);if(E){var N=ee[E];N&&no(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
-var E=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=E}}function Ke(S,P,K){var E=d(P);if(E&&delete ee[E],!K){var N=m(S,P);if(N===
+L=d(P);if(L){var N=ee[L];N&&no(P,N)?(P.parentNode.replaceChild(N,P),Ke(N,P)):st(P)}else st(P);P=K}}function fe(S,P,K){for(;P;){
+var L=P.nextSibling;(K=d(P))?qe(K):Fe(P,S,!0),P=L}}function Ke(S,P,K){var L=d(P);if(L&&delete ee[L],!K){var N=m(S,P);if(N===
 !1||(N instanceof HTMLElement&&(S=N,ze(S)),s(S,P),p(S),F(S,P)===!1))return}S.nodeName!=="TEXTAREA"?ii(S,P):_c.TEXTAREA(S,
-P)}function ii(S,P){var K=U(S,P),E=P.firstChild,N=S.firstChild,ri,rt,ni,$s,wt;e:for(;E;){for($s=E.nextSibling,ri=d(E);!K&&
-N;){if(ni=N.nextSibling,E.isSameNode&&E.isSameNode(N)){E=$s,N=ni;continue e}rt=d(N);var Vs=N.nodeType,kt=void 0;if(Vs===
-E.nodeType&&(Vs===Ns?(ri?ri!==rt&&((wt=ee[ri])?ni===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
-!1):rt&&(kt=!1),kt=kt!==!1&&no(N,E),kt&&Ke(N,E)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==E.nodeValue&&(N.nodeValue=E.nodeValue))),
-kt){E=$s,N=ni;continue e}rt?qe(rt):Fe(N,S,!0),N=ni}if(ri&&(wt=ee[ri])&&no(wt,E))K||de(S,wt),Ke(wt,E);else{var Eo=l(E);Eo!==
-!1&&(Eo&&(E=Eo),E.actualize&&(E=E.actualize(S.ownerDocument||ae)),de(S,E),st(E))}E=$s,N=ni}fe(S,N,rt);var Xa=_c[S.nodeName];
-Xa&&Xa(S,P)}var Q=t,vt=Q.nodeType,si=i.nodeType;if(!A){if(vt===Ns)si===Ns?no(t,i)||(x(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
-Q=i;else if(vt===Oc||vt===Sc){if(si===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)x(t);else{
-if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,A),le)for(var Co=0,yu=le.length;Co<yu;Co++){var Ao=ee[le[Co]];Ao&&Fe(Ao,
-Ao.parentNode,!1)}}return!A&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
+P)}function ii(S,P){var K=U(S,P),L=P.firstChild,N=S.firstChild,ri,rt,ni,$s,wt;e:for(;L;){for($s=L.nextSibling,ri=d(L);!K&&
+N;){if(ni=N.nextSibling,L.isSameNode&&L.isSameNode(N)){L=$s,N=ni;continue e}rt=d(N);var Vs=N.nodeType,kt=void 0;if(Vs===
+L.nodeType&&(Vs===Ns?(ri?ri!==rt&&((wt=ee[ri])?ni===wt?kt=!1:(S.insertBefore(wt,N),rt?qe(rt):Fe(N,S,!0),N=wt,rt=d(N)):kt=
+!1):rt&&(kt=!1),kt=kt!==!1&&no(N,L),kt&&Ke(N,L)):(Vs===Oc||Vs==Sc)&&(kt=!0,N.nodeValue!==L.nodeValue&&(N.nodeValue=L.nodeValue))),
+kt){L=$s,N=ni;continue e}rt?qe(rt):Fe(N,S,!0),N=ni}if(ri&&(wt=ee[ri])&&no(wt,L))K||de(S,wt),Ke(wt,L);else{var Eo=l(L);Eo!==
+!1&&(Eo&&(L=Eo),L.actualize&&(L=L.actualize(S.ownerDocument||ae)),de(S,L),st(L))}L=$s,N=ni}fe(S,N,rt);var Xa=_c[S.nodeName];
+Xa&&Xa(S,P)}var Q=t,vt=Q.nodeType,si=i.nodeType;if(!E){if(vt===Ns)si===Ns?no(t,i)||(T(t),Q=Um(t,Fm(i.nodeName,i.namespaceURI))):
+Q=i;else if(vt===Oc||vt===Sc){if(si===vt)return Q.nodeValue!==i.nodeValue&&(Q.nodeValue=i.nodeValue),Q;Q=i}}if(Q===i)T(t);else{
+if(i.isSameNode&&i.isSameNode(Q))return;if(Ke(Q,i,E),le)for(var Co=0,yu=le.length;Co<yu;Co++){var Ao=ee[le[Co]];Ao&&Fe(Ao,
+Ao.parentNode,!1)}}return!E&&Q!==t&&t.parentNode&&(Q.actualize&&(Q=Q.actualize(t.ownerDocument||ae)),t.parentNode.replaceChild(
 Q,t)),Q}}var Wm=Bm(Dm),Pc=Wm;function b(s,e={},...t){let i=document.createElement(s);for(let[r,n]of Object.entries(e))n!==!1&&n!==void 0&&i.setAttribute(
 r,String(n));return i.append(...t.filter(r=>!!r)),i}var gt=s=>Object.keys(s).filter(e=>s[e]).join(" "),g=(s,e)=>s.querySelector(
 e),Nt=s=>document.importNode(g(document,"#"+s).content.firstElementChild,!0);function re(s,e){Pc(s,b(s.localName,{},...e),
@@ -1904,9 +1907,9 @@ delete(r),i()})),i()}};var lo={recalled:!0,text:"Message removed",attributes:{},
 text:"Message of a blocked user"},Gm=s=>!!H(s)||"revision"in s&&!!s.revision?.redacted&&!!s.silent,Ki=s=>s.type!=="react\
 ion"&&s.type!=="about"&&!Gm(s);function co(s){return{id:s.message_id,seq:u(s),sender:$(s.sender),text:Tt(s),time:new Date(
 s.client_time??s.server_time??Date.now()),attributes:s.attributes??{},edited:s.sender!==Aa&&!!(s.revision??s.attributes?.
-edited),tags:ue(s),root:L(s),notice:s.sender===Hs,...s.revision?.redacted&&lo,...s.revision?.expired&&Hm}}function La(s,e){
+edited),tags:ue(s),root:I(s),notice:s.sender===Hs,...s.revision?.redacted&&lo,...s.revision?.expired&&Hm}}function La(s,e){
 return{id:s.id,seq:0,sender:e,text:Tt(s),time:new Date(s.clientTime||s.sinceMillis),attributes:s.attributes,pending:s,tags:ue(
-s),root:L(s),edited:s.kind==="edit",target:s.reason==="DIVERGED"?0:s.target,...s.kind==="recall"&&{...lo,text:"Remove th\
+s),root:I(s),edited:s.kind==="edit",target:s.reason==="DIVERGED"?0:s.target,...s.kind==="recall"&&{...lo,text:"Remove th\
 e message"}}}function bt(s,e){let t=Number(s?.timeline.attributes?.["tidemark.import.start"])||0,i=(s?.messages??[]).filter(
 a=>u(a)>=t),r=new Set(s?.timeline.direct?[]:s?.blocked),n=i.filter(Ki).map(a=>{let d=co(a),l=s?.streamed?.[d.seq];return{
 ...d,summary:s?.summaries?.[d.seq],...l!==void 0&&{text:l,streamed:!0},...r.has(d.seq)&&Ea}}),o=new Map(n.map(a=>[a.seq,
@@ -1980,8 +1983,8 @@ miss").onclick=()=>t.close(),t.onclose=()=>t.remove(),t.showModal(),{form:i,run:
 let{form:e,run:t}=yt("picker",async()=>{});re(g(e,".emojis"),Lc.map(i=>b("button",{type:"button","data-emoji":i},i))),Le(
 e,({emoji:i})=>i&&t(()=>s(i))),g(e,"button").focus()}var jc=s=>s.split(/[\s,]+/).filter(Boolean);async function Fc(s,e){
 let{backend:t,conversations:i,blocks:r}=s,{form:n,run:o}=yt("create",async c=>{let m={title:c("title"),members:jc(c("mem\
-bers")),open:!!c("open"),hide_history:!!c("hide")},p=i.find(x=>x.timeline.attributes?.["tidemark.import.source"]&&!x.isGroup&&
-x.writable&&x.title===m.members.join(" ")),y=!m.title&&!m.open&&!m.hide_history;e(y&&p?p.id:await t.create(m))});Le(n,({
+bers")),open:!!c("open"),hide_history:!!c("hide")},p=i.find(T=>T.timeline.attributes?.["tidemark.import.source"]&&!T.isGroup&&
+T.writable&&T.title===m.members.join(" ")),y=!m.title&&!m.open&&!m.hide_history;e(y&&p?p.id:await t.create(m))});Le(n,({
 join:c})=>c&&o(()=>t.join(c).then(e))),Le(n,({block:c})=>c&&o(()=>s.toggleBlock(c))),g(n,".blocks").hidden=r.length===0,
 re(g(n,".blocks ul"),r.map(c=>b("li",{},b("span",{},$(c)),Nc(s,c))));let a=new Set(i.filter(c=>!c.timeline.left).map(c=>c.
 id)),l=(await t.openGroups().catch(()=>[])).filter(({id:c})=>!a.has(c)).map(({id:c,title:m})=>b("li",{},b("span",{},m),b(
@@ -2105,8 +2108,8 @@ e),this.render()}#h(){let{about:e,text:t,supersedes:i}=this.#o;this.#l({text:e?.
 current:i}=this.account,[r,n]=[this.#r,this.#o],{about:o}=n,a=n.text.trim();if(!a||!i)return;let d=n.tags??(i.replies?[ce(
 i.replies.root)]:[]),l=[...new Set([...d,...za(a,i)])],c=sf(i,a,l,o?.edit?this.#a:void 0);if(c)return this.#l({...n,refusal:c});
 let m=this.#a?.seq||o?.seq,p=o?.edit?{kind:"edit",...m?{target:m}:{targetId:o.id}}:{kind:"append",type:"text",attributes:o&&
-Jc(o)},y=e.prepare({...p,timeline:i.id,payload:a,tags:l}),x={place:r,draft:n,submission:y,at:performance.timeOrigin+performance.
-now()};t.keep(x),this.#l({text:""}),o?.edit||this.onSend(),this.#f(x)}async#f(e){let{device:t,drafts:i,questions:r,changed:n}=this.
+Jc(o)},y=e.prepare({...p,timeline:i.id,payload:a,tags:l}),T={place:r,draft:n,submission:y,at:performance.timeOrigin+performance.
+now()};t.keep(T),this.#l({text:""}),o?.edit||this.onSend(),this.#f(T)}async#f(e){let{device:t,drafts:i,questions:r,changed:n}=this.
 account,{place:o,draft:a,submission:d}=e;try{let l=await t.submit(d);d.kind==="append"&&a.text.trim().startsWith("/bot ")&&
 r.add(l),a.supersedes&&t.discard(d.timeline,a.supersedes)}catch(l){if(l.reason==="CLOSED"||!i.keeps(e))return;let{cause:c,
 text:m}=Ft(l),p={text:a.text,refusal:"That message cannot be edited. You can send this as a new one."};i.push(o,d.kind===
@@ -2126,16 +2129,16 @@ id:s,account:e}){return e.outbox.flatMap(t=>{let i=t.timeline===s&&t.reason&&H(t
 "Take back":"React"} ${i.key}`}:[]})}var ou={queued:"Waiting to be sent",sending:"Sending\u2026",sent:"Sent",unknown:"May have arrived; it will not arrive tw\
 ice",rejected:"Not sent"};function au(s,e,t){let i=c=>c.sender===s.account.user,r=s.replies?.root,n=Math.max(s.replies?.
 window?.tagged?.count??0,e.filter(c=>c.root).length),o=[...e,...bt(r?s.window:s.withReplies,s.account.user),...s.quotes.
-lines],a=Gs(s,e),d=e.flatMap((c,m)=>{let[p,y]=[e[m-1],e[m+1]],x=ja(c.time),F=!p||ja(p.time)!==x,U=F&&b("li",{class:"day"},
-x);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||wo(p)!==wo(c),{pending:A,recalled:ee}=c,
-le=i(c),qe=!y||!i(y)||!y.seq,je=A?.state==="queued"||A?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
-own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:A?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
+lines],a=Gs(s,e),d=e.flatMap((c,m)=>{let[p,y]=[e[m-1],e[m+1]],T=ja(c.time),F=!p||ja(p.time)!==T,U=F&&b("li",{class:"day"},
+T);if(c.notice)return[U,b("li",{class:"notice","data-key":c.id},c.text)];let de=F||p.seq===r||wo(p)!==wo(c),{pending:E,recalled:ee}=c,
+le=i(c),qe=!y||!i(y)||!y.seq,je=E?.state==="queued"||E?.state==="unknown",Fe=!le&&tu(c,s.account.principal),ze=gt({message:!0,
+own:le,mentioned:Fe,first:de,recalled:ee,waiting:je,failed:E?.reason}),st=b("strong",{class:gt({sender:!0,unseen:le||!de||
 !s.isGroup})},wo(c)),{reply_to:fe,topic:Ke,forwarded_from:ii}=c.attributes,Q=fe||c.target?Qc(c,o):void 0,vt=!!c.target||
 !!fe&&!(r&&Q?.seq===r);return[U,c===a&&b("li",{class:"unread-from"},"New messages"),b("li",{class:ze,"data-key":c.id,"da\
 ta-seq":c.seq,tabindex:-1},b("div",{class:"bubble"},ao(c.sender,st),Ke?Ja(`Topic: ${Ke}`):vt&&df(c,Q,c.id===t),!!ii&&Ja(
 `Forwarded from ${ii}`),...Ha(c).map(Ja),b("span",{class:"text"},...Ka(c.text).flatMap(si=>iu(si,c))),b("time",{},!ee&&(c.
 streamed?"still writing \xB7 ":c.edited&&"edited \xB7 "),qa(c.time)),!ee&&lf(s,c,c.id===t)),!ee&&cf(s,c,c.id===t),!r&&af(
-s,c,c.id===t),A?uf(s,A):le&&qe&&!c.root&&!r&&!s.timeline.left&&hf(s,c.seq)),c.seq===r&&b("li",{class:"divider"},du(n))]});
+s,c,c.id===t),E?uf(s,E):le&&qe&&!c.root&&!r&&!s.timeline.left&&hf(s,c.seq)),c.seq===r&&b("li",{class:"divider"},du(n))]});
 return[!!r&&s.isGone(r)&&b("li",{class:"divider"},"The first message is not available"),...d]}var du=s=>s===1?"1 reply":
 `${s||"No"} replies`;function af(s,{id:e,root:t,summary:i},r){let n=i?.replies?.count??0,o=s.timeline.collapsedThreads&&
 !i?.following?0:i?.replies?.unread??0,a={class:"replies","data-do":"Thread","data-id":e,tabindex:!r&&-1};return t?b("but\
@@ -2161,7 +2164,7 @@ receipt"},b("summary",{"data-readers":e},`Read by ${t[e]}`),s.account.live.reade
 s.replies&&r.collapsedThreads))return;let{id:n,read:o,complete:a}=r,{unreadMentions:d,nextMention:l=0}=r.mainLine??r,c=0;
 e&&(c=s.replies?mf(s,o):a),d&&(c=t(l)?l:Math.min(c,l-1));let m=r.stale&&s.account.status?.phase==="online";c>o&&!m&&i.markMainRead(
 n,c)}function mf({withReplies:s,replies:e,account:t},i){let r=s?.messages[0];if(!r||s.loading||s.older&&u(r)>i+1)return 0;
-let n=s.messages.find(o=>u(o)>i&&!o.silent&&C(o.sender)!==t.principal&&L(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
+let n=s.messages.find(o=>u(o)>i&&!o.silent&&C(o.sender)!==t.principal&&I(o)!==e?.root);return n?u(n)-1:s.newer?u(s.messages.
 at(-1)):s.timeline.complete}var Mo=class{constructor(e){this.element=e}element;#e=0;#t=!1;get atEnd(){return this.element.scrollTop>-40}get scrolled(){
 return this.#t||this.element.scrollTop!==this.#e}get nearTop(){let{scrollHeight:e,scrollTop:t,clientHeight:i}=this.element;
 return e+t-i<200}get nearBottom(){return this.element.scrollTop>-200}itemOf(e){return this.element.querySelector(`[data-\
@@ -2180,8 +2183,8 @@ hidden=!n.hasNewer||t.length===0;let o=this.account.status?.phase==="online"?"Lo
 this device";G(g(r,".loading"),n.loading&&n.windows[0]&&t.length===0?o:""),i()}),this.#s&&this.#o(e,this.#s),!this.#n&&(this.#d(
 e),n.loading||this.#a(e))}#r(e){let t=this.account.current;t?.has(e)||t?.pager.open(e),e||this.#e.toEnd(),this.#n=!0,this.
 account.changed()}#o(e,t){if(t.seq||this.focusEnd(),!t.seq||t.reached&&this.#e.scrolled){this.#s=void 0;return}let i=e.withReplies?.
-messages.find(o=>u(o)===t.seq);if(i&&L(i)&&!e.replies&&!t.unread)return this.account.device.markTagRead(e.id,ce(L(i)),t.
-seq),this.#n=!0,e.openThread(L(i),t.seq);let r=t.unread?Gs(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
+messages.find(o=>u(o)===t.seq);if(i&&I(i)&&!e.replies&&!t.unread)return this.account.device.markTagRead(e.id,ce(I(i)),t.
+seq),this.#n=!0,e.openThread(I(i),t.seq);let r=t.unread?Gs(e,this.#t):this.#t.find(({seq:o})=>o===t.seq);e.pager.loading||
 (r??=this.#t.find(({seq:o,notice:a})=>o>t.seq&&!a),this.#s=void 0);let n=r&&this.#e.itemOf(r.seq);n&&(t.reached||n.focus(
 {preventScroll:!0}),t.reached=!0,this.#e.centre(n))}#a({pager:e,hasOlder:t}){let{scrolled:i,nearTop:r,nearBottom:n,atEnd:o}=this.#e;
 this.#e.rest(),i&&r&&t?e.older():i&&n&&e.hasNewer?e.newer():o&&e.joinEnd()}#d(e){let t=this.#e,i=o=>t.shows(t.itemOf(o));
@@ -2274,14 +2277,14 @@ on&&await this.#i.turnOff().catch(console.warn),await e?.device.setOnline(!1).ca
 signOut(r)}catch{if(!confirm("The server cannot be reached, so the session cannot be ended. Wipe this device anyway?"))return e?.
 device.setOnline(!this.#s)}await e?.device.logout().catch(()=>{}),indexedDB.deleteDatabase(`tidemark/${n?.principal??i}#${r}`),
 $c(r)}};var fu=await kc(),vf=()=>new URLSearchParams(location.search).has("sse")?Da(fu.map(s=>s.replace(/^ws/,"http"))):Oa(fu),Ie=new Map,
-we=g(document,"#sign-in"),Ya=g(document,"#add"),pu=document.title;function gu(){let e=[...new Map([...Ie.values()].reverse().
+ke=g(document,"#sign-in"),Ya=g(document,"#add"),pu=document.title;function gu(){let e=[...new Map([...Ie.values()].reverse().
 map(i=>[i.seat.user,i.badge])).values()].reduce((i,r)=>i+r,0),t=e?`(${e}) ${pu}`:pu;document.title!==t&&(document.title=
-t)}function Do(s){we.hidden=!s&&Ie.size>0,Ya.hidden=!we.hidden,g(we,"#three").hidden=Ie.size>0,g(we,"#cancel").hidden=Ie.
-size===0,we.hidden||g(we,"input").focus()}async function bu(...s){for(let e of s){let t=Gc();Ji({user:e,device:t,credentials:await so(
-e,t)})}we.reset(),Do(!1)}Ya.onclick=()=>Do(!0);g(we,"#cancel").onclick=()=>{Do(!1),Ya.focus()};g(we,"#three").onclick=()=>Ws(
-we,()=>bu("histo","ronin","sydney"));oo(we,async s=>{await bu(s("user")),g(we.previousElementSibling,".network").focus()});
+t)}function Do(s){ke.hidden=!s&&Ie.size>0,Ya.hidden=!ke.hidden,g(ke,"#three").hidden=Ie.size>0,g(ke,"#cancel").hidden=Ie.
+size===0,ke.hidden||g(ke,"input").focus()}async function bu(...s){for(let e of s){let t=Gc();Ji({user:e,device:t,credentials:await so(
+e,t)})}ke.reset(),Do(!1)}Ya.onclick=()=>Do(!0);g(ke,"#cancel").onclick=()=>{Do(!1),Ya.focus()};g(ke,"#three").onclick=()=>Ws(
+ke,()=>bu("histo","ronin","sydney"));oo(ke,async s=>{await bu(s("user")),g(ke.previousElementSibling,".network").focus()});
 Hc(()=>{let s=Ve();for(let[e,t]of Ie)s.some(i=>i.device===e)||(t.close(),Ie.delete(e));for(let e of s){if(!Ie.has(e.device)){
-let t=new Ro(e,vf(),gu);Ie.set(e.device,t),we.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Do(!1)});Kc((s,e)=>Ie.
+let t=new Ro(e,vf(),gu);Ie.set(e.device,t),ke.before(t.element)}Ie.get(e.device).followSwitch()}gu(),Do(!1)});Kc((s,e)=>Ie.
 get(s)?.show(e));document.addEventListener("visibilitychange",()=>Ie.forEach(s=>s.changed()));addEventListener("storage",
 ()=>Ie.forEach(s=>s.changed()));addEventListener("unhandledrejection",s=>{s.reason instanceof M&&s.reason.reason==="CLOS\
 ED"&&s.preventDefault()});

@@ -234,6 +234,10 @@ export class Dialogs {
       const d = this.link.ahead.get(t.id);
       if (d) {
         t.overtaken = true; // the device may have heard of later marks
+        // If the dialog allows no estimate, the part of the backlog that came with the join must not count either.
+        if (!t.joinedMillis && !frozen(t) && num(d.last_seq_id) > Math.max(t.counted, t.complete)) {
+          setTally(t, { unread: 0, unreadMentions: undefined, nextMention: undefined });
+        }
         await this.#takeDialog(d);
         if (!t.joinedMillis) this.link.ahead.delete(t.id);
       } else {
