@@ -260,23 +260,14 @@ func (ds *Dialogs) takePreview(t *ledger.Timeline, c *pb.Cursor) {
 	}
 	t.Attributes = p.GetAttributes()
 	t.TimerSeconds = new(uint32(tidemark.TimerOf(t.Attributes).Seconds()))
-	if t.Unseen = t.Overtaken || c.GetLastSeqId() < t.Complete; t.Unseen {
+	t.Unseen = t.Overtaken || c.GetLastSeqId() < t.Complete || ds.stream.IsRecalled(t, p.GetNewest())
+	if t.Unseen {
 		return
 	}
 	t.Previewed = c.GetLastSeqId()
 	t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(p.GetNewest().GetServerTime()))
-	newest := p.GetNewest()
-	if newest != nil && t.Announced > t.Previewed { // the inbox may have brought a recall meanwhile
-		held := ds.ledger.Shown(t, newest.GetSeqId())
-		if held.GetRevision().GetRedacted() && held.GetRevision().GetSeqId() > t.Previewed {
-			newest = held
-		}
-	}
-	if newest = record.WithoutGap(newest); !proto.Equal(t.Newest, newest) {
+	if newest := record.WithoutGap(p.GetNewest()); !proto.Equal(t.Newest, newest) {
 		t.Newest = newest
-	}
-	if newest != nil {
-		ds.stream.RecallLate(t, newest)
 	}
 	if ds.link.HasState { // otherwise the inbox tells
 		ds.stream.TakeRole(t, c)

@@ -25,7 +25,7 @@ const (
 type hole struct {
 	// parked are messages above Complete.
 	parked map[uint64]parkedMessage
-	// recalls are the redactions that the inbox has brought of messages above Complete, by the SeqIds of the messages.
+	// recalls are the redactions above Complete that the inbox has brought, by the SeqIds of their messages.
 	recalls map[uint64]*pb.Message
 	// holeSince is when the hole opened, or zero. lastPush is when a message was last parked.
 	holeSince, lastPush time.Time
@@ -66,13 +66,13 @@ func (s *Stream) EndPull(t *ledger.Timeline) {
 // Parked returns the number of messages that wait above holes.
 func (s *Stream) Parked() int { return s.parked }
 
-// Unpark forgets the parked messages up to a SeqId, and the recalls that wait for such messages.
+// Unpark forgets the parked messages and the recalls up to a SeqId.
 func (s *Stream) Unpark(t *ledger.Timeline, upTo uint64) {
 	h := s.holeOf(t)
 	s.parked -= len(h.parked)
 	maps.DeleteFunc(h.parked, func(seq uint64, _ parkedMessage) bool { return seq <= upTo })
 	s.parked += len(h.parked)
-	maps.DeleteFunc(h.recalls, func(seq uint64, _ *pb.Message) bool { return seq <= upTo })
+	maps.DeleteFunc(h.recalls, func(_ uint64, recall *pb.Message) bool { return recall.GetSeqId() <= upTo })
 }
 
 // nextParked returns the first parked message that the stream can go on with.

@@ -148,14 +148,14 @@ func (s *Stream) apply(t *ledger.Timeline, m parkedMessage) {
 		t.ActivityMillis = max(t.ActivityMillis, record.MillisOf(m.GetServerTime()))
 	}
 	s.ledger.Emit(record.Event{Kind: record.Arrived, Timeline: t.ID, New: record.WithoutGap(m.Message)})
-	s.RecallLate(t, m.Message)
+	if s.IsRecalled(t, m.Message) {
+		s.revise(t, s.holeOf(t).recalls[m.GetSeqId()])
+	}
 }
 
-// RecallLate applies a redaction that has overtaken its message.
-func (s *Stream) RecallLate(t *ledger.Timeline, m *pb.Message) {
-	if recall := s.holeOf(t).recalls[m.GetSeqId()]; recall != nil && !m.GetRevision().GetRedacted() {
-		s.revise(t, recall)
-	}
+// IsRecalled reports whether a message still has its content, although the inbox has brought its redaction.
+func (s *Stream) IsRecalled(t *ledger.Timeline, m *pb.Message) bool {
+	return s.holeOf(t).recalls[m.GetSeqId()] != nil && !m.GetRevision().GetRedacted()
 }
 
 // takeEffect changes what an entry is about, and reports whether the app gets the entry as a message.
@@ -235,9 +235,7 @@ func (s *Stream) derive(entry *pb.Message) {
 // recallEarly applies a redaction before its turn, because after a removal no pull closes the hole before it.
 func (s *Stream) recallEarly(t *ledger.Timeline, entry *pb.Message) {
 	target := entry.GetRevises().GetSeqId()
-	if target > t.Complete { // the message may be parked or in flight, with its content
-		s.holeOf(t).recalls[target] = entry
-	}
+	s.holeOf(t).recalls[target] = entry // the message or its preview may be parked or in flight, with its content
 	if !s.ledger.Shown(t, target).GetRevision().GetRedacted() {
 		s.revise(t, entry)
 	}

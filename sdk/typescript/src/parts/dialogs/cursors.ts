@@ -62,6 +62,7 @@ export class Cursors {
   /** Takes what the cluster says of the user in a timeline. had was its announced when the device asked. */
   async #takeCursor(t: Tracked, c: Cursor, had = 0): Promise<void> {
     const last = num(c.last_seq_id);
+    const floor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
     if (t.left) return;
     t.probed = true;
     if (last < had) suspect(t);
@@ -72,8 +73,8 @@ export class Cursors {
       // No sync repeats these marks, and the messages that follow the verify may come before the next count.
       if (t.doubt === Doubt.Suspected && last >= had && !t.joinedMillis && !this.ledger.isFeed(t.id)) {
         t.stale = true;
-        t.nextFloor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
-        await this.#takeMarks(t, c);
+        t.nextFloor = floor;
+        await this.#takeMarks(t, c, floor);
       }
       return;
     }
@@ -88,13 +89,8 @@ export class Cursors {
     const skips = isFarBehind(this.ledger, t, last) && !this.link.catchesUp();
     if (t.activityMillis === 0 || skips) t.activityMillis = millisOf(c.last_server_time);
     await this.#takePreview(t, c);
-    if (!t.left) await this.#takeCount(t, c);
-  }
-
-  async #takeCount(t: Tracked, c: Cursor): Promise<void> {
-    const last = num(c.last_seq_id);
+    if (t.left) return;
     const read = num(c.read_seq_id);
-    const floor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
     // Rewound, or the user left.
     if (!t.overtaken && t.readAcked >= t.read && read < t.read) {
       t.read = t.readAcked = read;
@@ -106,14 +102,13 @@ export class Cursors {
     const behind = read < t.read || !!t.rewound || !!t.cleared;
     t.stale = t.overtaken || last < t.complete || (behind && !t.unackable);
     t.stale ||= t.unseen && this.#previews > 0;
-    await this.#takeMarks(t, c);
+    await this.#takeMarks(t, c, floor);
   }
 
   /** Takes the marks of a cursor, and then its counts. Those of a stale timeline are an estimate. */
-  async #takeMarks(t: Tracked, c: Cursor): Promise<void> {
+  async #takeMarks(t: Tracked, c: Cursor, floor: number): Promise<void> {
     const last = num(c.last_seq_id);
     const read = num(c.read_seq_id);
-    const floor = Math.max(num(c.first_seq_id), num(c.floor_seq_id));
     await this.marks.takeMarks(t, read, frozen(t) ? 0 : floor);
     // A cursor does not say how many are replies. If that has changed since the last sync, another one follows.
     const unread = Math.max(0, num(c.unread) - (t.threads?.unread ?? 0));
@@ -247,15 +242,11 @@ export class Cursors {
     const attributes = Object.keys(c.preview.attributes ?? {}).length > 0 ? c.preview.attributes : undefined;
     if (!sameJSON(t.attributes, attributes)) t.attributes = attributes;
     t.timerSeconds = timerOf(t);
-    t.unseen = t.overtaken || num(c.last_seq_id) < t.complete;
+    t.unseen = t.overtaken || num(c.last_seq_id) < t.complete || !!this.stream.holes.recallOf(t, newest);
     if (t.unseen) return;
     t.previewed = num(c.last_seq_id);
     t.activityMillis = Math.max(t.activityMillis, millisOf(newest?.server_time));
-    // The inbox may have brought a recall meanwhile.
-    const held = newest && t.announced > t.previewed ? await this.ledger.shown(t, num(newest.seq_id)) : undefined;
-    const shown = held?.revision?.redacted && num(held.revision.seq_id) > t.previewed ? withoutGap(held) : newest;
-    if (!sameJSON(t.newest, shown)) t.newest = shown;
-    if (shown) await this.stream.recallLate(t, shown);
+    if (!sameJSON(t.newest, newest)) t.newest = newest;
     if (this.link.hasState) await this.stream.takeRole(t, c); // otherwise the inbox tells
   }
 }

@@ -10,7 +10,7 @@ import type { DialogsChanged, SyncDialogsResponse } from "../../wire.js";
 import type { Blocks } from "../blocks/blocks.js";
 import type { Ledger } from "../ledger/ledger.js";
 import { frozen, type Tracked } from "../ledger/tracked.js";
-import { setTally } from "../ledger/unread.js";
+import { noTally, setTally } from "../ledger/unread.js";
 import type { Link } from "../link/link.js";
 import type { Outbox } from "../outbox/outbox.js";
 import { maySkip } from "../stream/behind.js";
@@ -236,14 +236,14 @@ export class Dialogs {
         t.overtaken = true; // the device may have heard of later marks
         // If the dialog allows no estimate, the part of the backlog that came with the join must not count either.
         if (!t.joinedMillis && !frozen(t) && num(d.last_seq_id) > Math.max(t.counted, t.complete)) {
-          setTally(t, { unread: 0, unreadMentions: undefined, nextMention: undefined });
+          setTally(t, noTally);
         }
         await this.#takeDialog(d);
         if (!t.joinedMillis) this.link.ahead.delete(t.id);
       } else {
         t.listed = t.uncounted = false;
         t.counted = Math.max(t.counted, t.complete);
-        setTally(t, { unread: 0, unreadMentions: undefined, nextMention: undefined });
+        setTally(t, noTally);
       }
     }
   }

@@ -106,7 +106,7 @@ export function track(t: Timeline, saved?: Timeline): Tracked {
   return Object.assign(newTimeline(t.id), t, {
     saved, wanted: [], uncounted: false, overtaken: false, unseen: false, previewed: 0, turn: 0, returned: false,
     ...noAccess, expiryDue: 0, copiesFrom: 0, withheld: { last: 0, millis: 0 }, views: noViews(),
-    brought: 0, untold: [], nextFloor: undefined,
+    brought: 0, untold: [],
   });
 }
 

@@ -97,7 +97,7 @@ export class Repair {
     if (absent) await this.#notFound(t, had);
     else if (answer) await this.#compare(t, answer, had);
     else await this.stream.raiseFloor(t, t.complete + 2);
-    if (!absent && answer && t.doubt === Doubt.Suspected) await this.stream.raiseFloor(t, t.nextFloor ?? 0);
+    if (answer && t.doubt === Doubt.Suspected) await this.stream.raiseFloor(t, t.nextFloor ?? 0);
     t.nextFloor = undefined;
     if (t.doubt === Doubt.Restored) {
       this.ledger.drop(t, span(t.complete + 1)); // no digest vouches for a page ahead

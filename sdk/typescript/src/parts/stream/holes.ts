@@ -26,7 +26,7 @@ export interface Parked {
 
 interface Hole {
   parked: Map<number, Parked>;
-  /** The redactions that the inbox has brought of messages above complete, by the SeqIds of the messages. */
+  /** The redactions above complete that the inbox has brought, by the SeqIds of their messages. */
   recalls?: Map<number, Message>;
   /** When the hole opened, and when a message was last parked, or longAgo. */
   since: number;
@@ -122,14 +122,14 @@ export class Holes {
     else if (hole.since === longAgo) hole.since = hole.lastPush = this.ledger.now;
   }
 
-  /** Keeps a redaction for a message above complete, which may be parked or in flight with its content. */
+  /** Keeps a redaction. The message or its preview may be parked or in flight, with its content. */
   keepRecall(t: Tracked, entry: Message): void {
-    const target = seqOf(entry.revises);
-    if (target > t.complete) (this.#of(t).recalls ??= new Map()).set(target, entry);
+    (this.#of(t).recalls ??= new Map()).set(seqOf(entry.revises), entry);
   }
 
-  recallOf(t: Tracked, seq: number): Message | undefined {
-    return this.#holes.get(t)?.recalls?.get(seq);
+  /** Returns the redaction of a message that still has its content. */
+  recallOf(t: Tracked, m?: Message): Message | undefined {
+    return m?.revision?.redacted ? undefined : this.#holes.get(t)?.recalls?.get(seqOf(m));
   }
 
   noteRevised(t: Tracked, seq: number): void {
@@ -150,11 +150,11 @@ export class Holes {
     this.#revised.delete(t);
   }
 
-  /** Forgets the parked messages up to a SeqId, and the recalls that wait for such messages. */
+  /** Forgets the parked messages and the recalls up to a SeqId. */
   unpark(t: Tracked, upTo = Infinity): void {
     const { parked, recalls } = this.#holes.get(t) ?? {};
-    for (const seq of recalls?.keys() ?? []) {
-      if (seq <= upTo) recalls!.delete(seq);
+    for (const [seq, recall] of recalls ?? []) {
+      if (seqOf(recall) <= upTo) recalls!.delete(seq);
     }
     for (const seq of parked?.keys() ?? []) {
       if (seq <= upTo && parked!.delete(seq)) this.#parked--;

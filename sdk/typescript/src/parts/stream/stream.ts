@@ -39,7 +39,7 @@ export class Stream {
     private readonly link: Link,
     private readonly outbox: Outbox,
     private readonly restore: Restore,
-    private readonly holes: Holes,
+    readonly holes: Holes,
     private readonly gaps: Gaps,
     private readonly revisions: Revisions,
     private readonly resets: Resets,
@@ -143,13 +143,8 @@ export class Stream {
     if (source?.listed && !source.subscribed) this.link.resync();
     if (!m.silent && !isCollapsed(t, m)) t.activityMillis = Math.max(t.activityMillis, millisOf(m.server_time));
     this.ledger.emit({ kind: "arrived", timeline: t.id, new: withoutGap(m) });
-    await this.recallLate(t, m);
-  }
-
-  /** Applies a redaction that has overtaken its message. */
-  async recallLate(t: Tracked, m: Message): Promise<void> {
-    const recall = this.holes.recallOf(t, seqOf(m));
-    if (recall && !m.revision?.redacted) await this.revisions.revise(t, recall);
+    const recall = this.holes.recallOf(t, m);
+    if (recall) await this.revisions.revise(t, recall);
   }
 
   /** Changes what an entry is about, and reports whether the app gets the entry as a message. */
