@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -19,7 +20,9 @@ import (
 
 // A caller who uses no feature of the messenger pays for none, also while other timelines use them. One more allocation
 // or look-up fails this test. Change a count only on purpose, and lower it after an improvement.
-func TestPlainCallsPayForNoFeature(t *testing.T) {
+func TestPlainCallsPayForNoFeature(t *testing.T) { synctest.Test(t, checkPlainCosts) }
+
+func checkPlainCosts(t *testing.T) {
 	p := newPlainCalls(t)
 	for _, c := range []struct {
 		call                 string
@@ -138,6 +141,7 @@ func (p *plainCalls) ackCost() plainCost {
 // pageCost reads from the tables on the disk, where each look-up is counted.
 func (p *plainCalls) pageCost() plainCost {
 	must.Get(0, p.store.Sync())
+	synctest.Wait() // after a flush the store saves its filters in the background, which allocates
 	r := query.Range{Start: query.StartNewest, Direction: query.Backward, Limit: 20, MaxBytes: 1 << 20}
 	r.Timeline = plainTimeline(7)
 	before := p.store.Metrics().TableSeeks

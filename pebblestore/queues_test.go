@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -52,34 +53,44 @@ func TestPollsPassNoTombstonesTwice(t *testing.T) {
 		}, erasures},
 		"remains":      {func(n int) []byte { return appendNumberPrefix(nil, tableRemains, uint64(n)) }, remains},
 		"dropped runs": {func(n int) []byte { return appendDroppedRunKey(nil, uint64(n), 1) }, remains},
+		"kept ids": {func(n int) []byte { return (&keptList{due: tidemark.Time(n)}).queueKey() }, func(s *Store) {
+			_, _, err := s.DueIDs(math.MaxInt64, 10)
+			must.Get(0, err)
+		}},
 		"garbage": {func(n int) []byte {
 			return appendGarbageQueueKey(nil, query.Garbage{Object: query.Object{Owner: owner}, Since: tidemark.Time(n)})
 		}, func(s *Store) { must.Get(s.Archive().GarbageAfter(owner, nil, 10)) }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := testOptions(vfs.NewMem())
-			o.DeferCompactions, o.MemtableBytes = true, 4<<20
-			s := must.Get(Open("store", o))
-			defer mustClose(t, s)
-			commitNext(s, func(b *Batch) {
-				for n := 1; n <= 10_000; n++ {
-					b.engine.Delete(queue.key(n))
-				}
-			})
-			must.Get(0, s.Sync())
-			blocksOfPoll := func() int64 {
-				commitNext(s, func(*Batch) {})
-				before := s.Metrics()
-				queue.poll(s)
-				after := s.Metrics()
-				return after.BlockCacheHits + after.BlockCacheMisses - before.BlockCacheHits - before.BlockCacheMisses
-			}
-			first, second := blocksOfPoll(), blocksOfPoll()
-			t.Logf("the polls read %d and %d blocks", first, second)
-			if first < 5 || second > 2 {
-				t.Errorf("the first poll reads %d blocks of tombstones, and the second %d", first, second)
-			}
+			synctest.Test(t, func(t *testing.T) { pollTwice(t, queue.key, queue.poll) })
 		})
+	}
+}
+
+// pollTwice fills a queue with tombstones, and compares the blocks that two polls read.
+func pollTwice(t *testing.T, key func(n int) []byte, poll func(*Store)) {
+	o := testOptions(vfs.NewMem())
+	o.DeferCompactions, o.MemtableBytes = true, 16<<20
+	s := must.Get(Open("store", o))
+	defer mustClose(t, s)
+	commitNext(s, func(b *Batch) {
+		for n := 1; n <= 30_000; n++ {
+			b.engine.Delete(key(n))
+		}
+	})
+	must.Get(0, s.Sync())
+	blocksOfPoll := func() int64 {
+		commitNext(s, func(*Batch) {})
+		synctest.Wait() // Pebble reads a new table with many tombstones in the background, for its statistics
+		before := s.Metrics()
+		poll(s)
+		after := s.Metrics()
+		return after.BlockCacheHits + after.BlockCacheMisses - before.BlockCacheHits - before.BlockCacheMisses
+	}
+	first, second := blocksOfPoll(), blocksOfPoll()
+	t.Logf("the polls read %d and %d blocks", first, second)
+	if first < 5 || second > 2 {
+		t.Errorf("the first poll reads %d blocks of tombstones, and the second %d", first, second)
 	}
 }
 
