@@ -119,8 +119,12 @@ func (v *rows) scanQueue(prefix []byte, visit func(key, value []byte) (bool, err
 	if q.fronts == nil {
 		return v.scan(prefix, prefix, visit)
 	}
-	var first []byte
 	from := leastKey(q.fronts.start(prefix), q.added[string(prefix)])
+	if string(from[len(prefix):]) == afterQueue {
+		// The queue is empty. A seek would pass the tombstones of the next queue in the same table.
+		return nil
+	}
+	var first []byte
 	err := v.scan(prefix, from, func(key, value []byte) (bool, error) {
 		if first == nil {
 			first = bytes.Clone(key)

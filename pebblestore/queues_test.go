@@ -67,7 +67,7 @@ func TestPollsPassNoTombstonesTwice(t *testing.T) {
 	}
 }
 
-// pollTwice fills a queue with tombstones, and compares the blocks that two polls read.
+// pollTwice fills a queue with tombstones, and checks that only the first of two polls reads them.
 func pollTwice(t *testing.T, key func(n int) []byte, poll func(*Store)) {
 	o := testOptions(vfs.NewMem())
 	o.DeferCompactions, o.MemtableBytes = true, 16<<20
@@ -78,9 +78,11 @@ func pollTwice(t *testing.T, key func(n int) []byte, poll func(*Store)) {
 			b.engine.Delete(key(n))
 		}
 	})
-	must.Get(0, s.Sync())
 	blocksOfPoll := func() int64 {
 		commitNext(s, func(*Batch) {})
+		// A flush closes the idle iterators. A reused iterator repeats its last seek without reading a block, which
+		// would hide a missing front.
+		must.Get(0, s.Sync())
 		synctest.Wait() // Pebble reads a new table with many tombstones in the background, for its statistics
 		before := s.Metrics()
 		poll(s)
