@@ -205,16 +205,23 @@ func (g *generation) write(m *memtable, pace *flushPace) error {
 	return nil
 }
 
+// isPiledUp reports whether there are too many fresh tables for another flush. Those of a running compaction count
+// until it ends, which can take minutes, so there may be as many again beside it.
+func (g *generation) isPiledUp() bool {
+	depth := g.measureDebt()
+	return depth >= 2*l0StopThreshold || depth >= l0StopThreshold && !g.compactions.isRunning()
+}
+
 // awaitCompactions waits while there are too many fresh tables. The writer is slowed down long before, so that
-// happens only if compactions fail or hang.
+// happens only if compactions fail, hang or are extremely slow.
 func (g *generation) awaitCompactions() {
-	if g.measureDebt() < l0StopThreshold {
+	if !g.isPiledUp() {
 		return
 	}
 	defer g.events.pace.hurry()()
 	look := time.NewTicker(time.Second)
 	defer look.Stop()
-	for g.measureDebt() >= l0StopThreshold {
+	for g.isPiledUp() {
 		select {
 		case <-g.compacted:
 		case <-look.C:

@@ -87,7 +87,7 @@ const (
 	freshTables = 16
 	// slowTables is the number of fresh tables from which the writer is slowed down; see pace.go.
 	slowTables = 20
-	// l0StopThreshold is the number of fresh tables at which flushes wait for a compaction.
+	// l0StopThreshold is the number of fresh tables at which flushes wait for a compaction to begin.
 	l0StopThreshold = 40
 	// baseMemtables is the size of the first level below the fresh tables, in memtables. Each merge of
 	// fresh tables rewrites it, so it must not be much larger than they are.

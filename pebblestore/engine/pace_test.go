@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -179,5 +180,48 @@ func TestAChainOfTablesDoesNotSlowTheWriter(t *testing.T) {
 		if m := db.Metrics(); m.L0Sublevels < l0StopThreshold {
 			t.Errorf("there are only %d sublevels; the test shows nothing", m.L0Sublevels)
 		}
+	})
+}
+
+// heldCompactions lets no compaction create a table until release is closed.
+type heldCompactions struct {
+	vfs.FS
+	release chan struct{}
+}
+
+func (h heldCompactions) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if category == compactionCategory {
+		<-h.release
+	}
+	return h.FS.Create(name, category)
+}
+
+// The tables of a long compaction count until it ends. A busy machine adds as many again meanwhile, however little it
+// writes, because slow batches are flushed early.
+func TestFlushesGoOnBesideALongCompaction(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		fs := heldCompactions{vfs.NewMem(), make(chan struct{})}
+		db := open(t, testOptions(t, fs))
+		defer mustClose(t, db)
+		var flushes atomic.Uint64
+		var writer sync.WaitGroup
+		writer.Go(func() {
+			for index := range uint64(3 * l0StopThreshold) {
+				db.commitPairs(t, index+1, ordered("a"), "first", ordered("c"), "last")
+				if err := db.Sync(); err != nil {
+					t.Error(err)
+				}
+				flushes.Add(1)
+				time.Sleep(time.Second)
+			}
+		})
+		time.Sleep(time.Hour)
+		// One more table is left from the creation of the store.
+		if got := flushes.Load(); got < 2*l0StopThreshold-1 || got > 2*l0StopThreshold {
+			t.Errorf("%d flushes have ended beside the compaction", got)
+		}
+		close(fs.release)
+		writer.Wait()
 	})
 }

@@ -93,6 +93,12 @@ func (s *scheduler) reserve() bool {
 	return true
 }
 
+func (s *scheduler) isRunning() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.running > 0
+}
+
 func (s *scheduler) release() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
