@@ -416,6 +416,7 @@ func (n *Node) start() {
 	n.tasks.Go(n.pace.run)
 	n.tasks.Go(func() { n.brake.run(n.raft) })
 	n.tasks.Go(n.leadership.slow.run)
+	n.tasks.Go(n.leadership.slow.watchApplying)
 	n.tasks.Go(n.needs.run)
 	n.tasks.Go(n.followers.watchHeartbeats)
 	n.tasks.Go(n.watchdog.run)

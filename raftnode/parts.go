@@ -104,6 +104,7 @@ func (n *Node) attachElections() {
 		Applied:    n.machine.Applied,
 		TakesPart:  func() bool { return !n.stopping.Load() && n.cluster.Belongs() },
 		Standstill: n.watchdog.standstill,
+		Applying:   n.fsm.running,
 	})
 }
 

@@ -67,6 +67,28 @@ func (s *slowLeader) run() {
 	}
 }
 
+// watchApplying resigns if one batch holds this leader up, while another voter has applied all that is committed. The
+// watchdog reports nothing if the batch waits for a store that works, and a compaction can take minutes. One such voter
+// is enough: this node still stores entries, and so can complete its majority.
+func (s *slowLeader) watchApplying() {
+	l := s.leadership
+	for pause.For(s.ctx, s.cfg.checkInterval()) {
+		term, commit := l.raft.CurrentTerm(), l.raft.CommitIndex()
+		if l.fsm.running() < s.cfg.StandstillWarning || !l.Leads(term) || l.hasResigned(term) {
+			continue
+		}
+		ctx, cancel := l.peers.clients.Within(s.ctx, s.cfg.checkInterval(), 1)
+		infos := l.peers.surveyVoters(ctx, l.members.configuration())
+		cancel()
+		for id, info := range infos {
+			if took := l.fsm.running(); info.AppliedIndex >= commit && took >= s.cfg.StandstillWarning && l.Leads(term) {
+				s.resign(term, fmt.Sprintf("it has applied nothing for %v, and %s is ahead", took.Round(time.Second), id))
+				break
+			}
+		}
+	}
+}
+
 // sampleWaits measures for one period how late this process wakes. The times are random, so that they cannot keep step
 // with a CPU quota. It reports false if the node stops.
 func (s *slowLeader) sampleWaits() bool {

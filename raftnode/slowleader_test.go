@@ -197,15 +197,43 @@ func TestLeaderWithASlowDiskHandsOver(t *testing.T) {
 func TestLeaderThatIsSlowForAnotherReasonHandsOver(t *testing.T) {
 	t.Parallel()
 	for name, begin := range map[string]func(c *diskCluster){
-		"it applies slowly":                 func(c *diskCluster) { c.first.beforeApply(func() { time.Sleep(slowSync / 5) }) },
-		"its store is busy with other work": func(c *diskCluster) { stopApplying(c.t.(*testing.T), c.first) },
-		"it is far from all":                func(c *diskCluster) { c.distant.Store(c.first.address, true) },
+		"it applies slowly":  func(c *diskCluster) { c.first.beforeApply(func() { time.Sleep(slowSync / 5) }) },
+		"it is far from all": func(c *diskCluster) { c.distant.Store(c.first.address, true) },
 	} {
 		bubble.Subtest(t, name, func(t *testing.T) {
 			c := newDiskCluster(t, 3)
 			begin(c)
 			c.wantElections(0, 15*time.Second)
 			c.wantElections(1, 25*time.Second)
+			c.wantElections(0, 30*time.Second)
+		})
+	}
+}
+
+// The stores of these nodes make steps all the time, as in a long compaction, so the watchdog reports nothing.
+func TestLeaderThatAppliesNothingResignsIfAnotherVoterDoes(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		voters, down, stopped int
+		elections             uint64
+	}{
+		"three voters":          {voters: 3, elections: 1},
+		"two voters":            {voters: 2, elections: 1},
+		"a follower is down":    {voters: 3, down: 1, elections: 1},
+		"a follower stops too":  {voters: 3, stopped: 1, elections: 1},
+		"nobody applies at all": {voters: 3, stopped: 2},
+	} {
+		bubble.Subtest(t, name, func(t *testing.T) {
+			c := newDiskCluster(t, test.voters)
+			for _, node := range c.others[:test.down] {
+				c.stop(node.id)
+			}
+			for _, node := range c.others[:test.stopped] {
+				stopApplying(t, node)
+			}
+			stopApplying(t, c.first)
+			c.wantElections(0, 4*time.Second)
+			c.wantElections(test.elections, 3*time.Second)
 			c.wantElections(0, 30*time.Second)
 		})
 	}

@@ -48,6 +48,8 @@ type Node struct {
 	TakesPart func() bool
 	// Standstill returns an error while the node makes no progress.
 	Standstill func() error
+	// Applying returns for how long the node has been applying its present batch, or 0.
+	Applying func() time.Duration
 }
 
 // Raft is the part of *raft.Raft that does not wait for its main loop, which may be what hangs.

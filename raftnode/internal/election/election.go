@@ -148,6 +148,9 @@ func (e *Elections) Run() {
 			})
 		}
 		cause := e.detector.gone(0)
+		if cause == CauseResigned && e.Applying() >= e.cfg.HeartbeatTimeout {
+			continue // this node would only resign in turn, and could keep a voter that applies from being elected
+		}
 		if cause == "" || !e.mayStand() || e.Canvass.defers() || !e.standing.CompareAndSwap(false, true) {
 			continue
 		}
