@@ -67,23 +67,25 @@ func (s *slowLeader) run() {
 	}
 }
 
-// watchApplying resigns if one batch holds this leader up, while another voter has applied all that is committed. The
-// watchdog reports nothing if the batch waits for a store that works, and a compaction can take minutes. One such voter
-// is enough: this node still stores entries, and so can complete its majority.
+// watchApplying resigns if one batch blocks this leader, while another voter has applied all that is committed. The
+// watchdog reports nothing if the batch waits for a store that makes progress, and a compaction can take minutes. One
+// such voter is enough, because this node still stores entries, and so counts for the successor's majority.
 func (s *slowLeader) watchApplying() {
 	l := s.leadership
 	for pause.For(s.ctx, s.cfg.checkInterval()) {
 		term, commit := l.raft.CurrentTerm(), l.raft.CommitIndex()
-		if l.fsm.running() < s.cfg.StandstillWarning || !l.Leads(term) || l.hasResigned(term) {
+		isBlocked := func() bool {
+			return l.fsm.running() >= s.cfg.StandstillWarning && l.Leads(term) && !l.hasResigned(term)
+		}
+		if !isBlocked() {
 			continue
 		}
 		ctx, cancel := l.peers.clients.Within(s.ctx, s.cfg.checkInterval(), 1)
 		infos := l.peers.surveyVoters(ctx, l.members.configuration())
 		cancel()
 		for id, info := range infos {
-			if took := l.fsm.running(); info.AppliedIndex >= commit && took >= s.cfg.StandstillWarning && l.Leads(term) {
-				s.resign(term, fmt.Sprintf("it has applied nothing for %v, and %s is ahead", took.Round(time.Second), id))
-				break
+			if info.AppliedIndex >= commit && isBlocked() {
+				s.resign(term, fmt.Sprintf("it has applied nothing for %v, and %s is ahead", s.cfg.StandstillWarning, id))
 			}
 		}
 	}

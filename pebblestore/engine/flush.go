@@ -205,15 +205,17 @@ func (g *generation) write(m *memtable, pace *flushPace) error {
 	return nil
 }
 
-// isPiledUp reports whether there are too many fresh tables for another flush. Those of a running compaction count
-// until it ends, which can take minutes, so there may be as many again beside it.
+// isPiledUp reports whether there are too many fresh tables for another flush. The input tables of a compaction count
+// until it ends, which can take minutes. The limit is therefore higher while one runs, unless the last one has failed.
 func (g *generation) isPiledUp() bool {
-	depth := g.measureDebt()
-	return depth >= 2*l0StopThreshold || depth >= l0StopThreshold && !g.compactions.isRunning()
+	if g.compactions.isRunning() && g.events.pausedUntil.Load() == nil {
+		return g.measureDebt() >= l0StopWhileCompacting
+	}
+	return g.measureDebt() >= l0StopThreshold
 }
 
 // awaitCompactions waits while there are too many fresh tables. The writer is slowed down long before, so that
-// happens only if compactions fail, hang or are extremely slow.
+// happens only if compactions fail or hang, or if one outlasts dozens of flushes.
 func (g *generation) awaitCompactions() {
 	if !g.isPiledUp() {
 		return

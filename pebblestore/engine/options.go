@@ -87,8 +87,9 @@ const (
 	freshTables = 16
 	// slowTables is the number of fresh tables from which the writer is slowed down; see pace.go.
 	slowTables = 20
-	// l0StopThreshold is the number of fresh tables at which flushes wait for a compaction to begin.
-	l0StopThreshold = 40
+	// l0StopThreshold is the number of fresh tables at which flushes wait for a compaction; see isPiledUp.
+	l0StopThreshold       = 40
+	l0StopWhileCompacting = 2 * l0StopThreshold
 	// baseMemtables is the size of the first level below the fresh tables, in memtables. Each merge of
 	// fresh tables rewrites it, so it must not be much larger than they are.
 	baseMemtables  = 13
@@ -127,7 +128,7 @@ func (o *Options) pebbleOptions(fsys FS, e *events) *pebble.Options {
 		MaxOpenFiles:               o.MaxOpenFiles,
 		CompactionConcurrencyRange: func() (int, int) { return 1, max(1, o.MaxCompactions) },
 		L0CompactionThreshold:      2 * freshTables, // Pebble counts each run of fresh tables twice
-		L0StopWritesThreshold:      l0StopThreshold,
+		L0StopWritesThreshold:      l0StopWhileCompacting,
 		LBaseMaxBytes:              max(leastBaseBytes, baseMemtables*int64(o.MemtableBytes)),
 		BytesPerSync:               syncBytes,
 		FormatMajorVersion:         pebbleFormat,

@@ -218,7 +218,7 @@ func TestFlushesGoOnBesideALongCompaction(t *testing.T) {
 		})
 		time.Sleep(time.Hour)
 		// One more table is left from the creation of the store.
-		if got := flushes.Load(); got < 2*l0StopThreshold-1 || got > 2*l0StopThreshold {
+		if got := flushes.Load(); got < l0StopWhileCompacting-1 || got > l0StopWhileCompacting {
 			t.Errorf("%d flushes have ended beside the compaction", got)
 		}
 		close(fs.release)

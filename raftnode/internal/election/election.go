@@ -112,7 +112,8 @@ type Campaign struct {
 func (e *Elections) Run() {
 	tick := time.NewTicker(e.interval())
 	defer tick.Stop()
-	last := time.Now()
+	// unresigned is the last look that found no resignation.
+	last, unresigned := time.Now(), time.Now()
 	var seen leaderObservation
 	distance := distance{electionTimeout: e.cfg.ElectionTimeout}
 	for calm := false; ; {
@@ -148,8 +149,10 @@ func (e *Elections) Run() {
 			})
 		}
 		cause := e.detector.gone(0)
-		if cause == CauseResigned && e.Applying() >= e.cfg.HeartbeatTimeout {
-			continue // this node would only resign in turn, and could keep a voter that applies from being elected
+		if cause != CauseResigned {
+			unresigned = now
+		} else if now.Sub(unresigned) < e.cfg.HeartbeatTimeout/2 && e.Applying() >= e.cfg.HeartbeatTimeout {
+			continue // a voter that is not blocked goes first, since this one would resign in turn
 		}
 		if cause == "" || !e.mayStand() || e.Canvass.defers() || !e.standing.CompareAndSwap(false, true) {
 			continue
