@@ -85,7 +85,7 @@ func (s *slowLeader) watchApplying() {
 		cancel()
 		for id, info := range infos {
 			if info.AppliedIndex >= commit && isBlocked() {
-				s.resign(term, fmt.Sprintf("it has applied nothing for %v, and %s is ahead", s.cfg.StandstillWarning, id))
+				s.resign(term, fmt.Sprintf("it applied nothing for %v, and %s is ahead", s.cfg.StandstillWarning, id))
 			}
 		}
 	}
