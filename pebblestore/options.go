@@ -34,8 +34,8 @@ type Options struct {
 	MaxOpenFiles int
 	// MaxCompactions bounds the compactions that run at once.
 	MaxCompactions int
-	// DeferCompactions leaves the CPU to the replay of the Raft log after Open: no compaction begins before
-	// StartCompactions, unless writes or a purge would wait for one.
+	// DeferCompactions leaves the CPU to the replay of the Raft log after Open. Before StartCompactions the writer is
+	// not slowed down, and no compaction begins unless fresh tables pile up or a purge would wait for one.
 	DeferCompactions bool
 	// TrimFlushDelay is how long a trim may stay in memory if no other writes fill the memtable; 0 means forever.
 	// The space of what was trimmed comes back by compactions, which see only what was flushed.

@@ -82,6 +82,7 @@ func (db *DB) open() error {
 	if err != nil {
 		return err
 	}
+	db.events.pace.replaying.Store(true)
 	if !db.options.DeferCompactions {
 		db.StartCompactions()
 	}
@@ -290,7 +291,10 @@ func (db *DB) noteDurable(g *generation) error {
 }
 
 // StartCompactions ends Options.DeferCompactions. Further calls, and calls after Close, have no effect.
-func (db *DB) StartCompactions() { db.present().compactions.start() }
+func (db *DB) StartCompactions() {
+	db.events.pace.replaying.Store(false)
+	db.present().compactions.start()
+}
 
 // compact rewrites all tables that have keys of a range.
 func (g *generation) compact(ctx context.Context, r Range) error {

@@ -17,8 +17,8 @@ import (
 // again from there.
 
 // A memtable is flushed before it is full if its batches have taken replayTime, and a second more for each replayRate
-// bytes in it. That bounds the replay after a crash when batches read much or write little. A busy machine writes at
-// that rate, so load alone does not shrink the flushes, which would add to the load.
+// bytes in it. That bounds the replay after a crash when batches read much or write little. There is no such flush
+// while the fresh tables wait for a compaction: that slows all batches, and small tables would pile up beside it.
 const (
 	replayTime = 5 * time.Second
 	replayRate = 8 << 20
@@ -47,7 +47,7 @@ func (g *generation) makeRoom() {
 		}
 		g.stall()
 	}
-	if g.state.immutable == nil && g.state.active.slowToReplay() {
+	if g.state.immutable == nil && g.state.active.slowToReplay() && g.events.pace.depth.Load() <= freshTables {
 		last = g.rotate()
 		signal(g.wake)
 	}

@@ -86,3 +86,33 @@ func TestDeferredCompactions(t *testing.T) {
 		})
 	}
 }
+
+// A busy machine makes all batches slow. Early flushes would then add tables faster than a compaction takes them away.
+func TestNoEarlyFlushWhileACompactionIsDue(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		fs := heldCompactions{vfs.NewMem(), make(chan struct{})}
+		o := testOptions(t, fs)
+		o.MemtableBytes = 160 << 20
+		db := open(t, o)
+		defer mustClose(t, db)
+		flushesOf := func(batches int) int64 {
+			before := db.Metrics().Flushes
+			for range batches {
+				commitOne(t, db, db.Index()+1, func(b *Batch) {
+					b.Set([]byte(ordered("a")), nil)
+					time.Sleep(2 * replayTime)
+				})
+			}
+			return db.Metrics().Flushes - before
+		}
+		if n := flushesOf(l0StopThreshold); n < freshTables || n > freshTables+1 {
+			t.Errorf("%d flushes of %d slow batches", n, l0StopThreshold)
+		}
+		close(fs.release)
+		time.Sleep(time.Minute)
+		if n := flushesOf(3); n != 3 {
+			t.Errorf("%d flushes of 3 slow batches after the compaction", n)
+		}
+	})
+}

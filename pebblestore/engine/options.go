@@ -38,8 +38,8 @@ type Options struct {
 	MaxOpenFiles int
 	// MaxCompactions bounds the compactions that run at once.
 	MaxCompactions int
-	// DeferCompactions leaves the CPU to the replay of the caller's log after Open: no compaction begins before
-	// StartCompactions, unless writes or a purge would wait for one.
+	// DeferCompactions leaves the CPU to the replay of the caller's log after Open. Before StartCompactions the writer
+	// is not slowed down, and no compaction begins unless fresh tables pile up or a purge would wait for one.
 	DeferCompactions bool
 	// TombstoneFlushDelay is how long range deletions may stay in memory if no other writes fill the
 	// memtable; 0 means forever. The space of what they delete comes back by compactions, which see

@@ -43,6 +43,8 @@ type pace struct {
 	depth atomic.Int32
 	// behind says that a lower level is much larger than it should be.
 	behind atomic.Bool
+	// replaying is set while Options.DeferCompactions is in force.
+	replaying atomic.Bool
 	// closing ends each compaction at its next write, and lets no other begin.
 	closing atomic.Bool
 	// admitted is when the last batch began, and next is when the one after it may. Only the writer uses them.
@@ -56,7 +58,7 @@ func (g *generation) measureDebt() int32 {
 	m := g.db.Metrics()
 	depth := g.freshDepth(m.Levels[0].Sublevels)
 	if depth >= slowTables {
-		g.compactions.start() // deferring them any longer would slow the writer down
+		g.compactions.start() // so that they are under way when the writer is slowed down
 	}
 	behind := false
 	for i := 1; i < len(m.Levels)-1; i++ {
@@ -83,9 +85,10 @@ func (p *pace) admit() {
 	}
 }
 
-// wrote is called after a batch has added bytes to the memtable.
+// wrote is called after a batch has added bytes to the memtable. A replay is not slowed: the node serves only after it,
+// and no client would write less for that.
 func (p *pace) wrote(bytes uint64) {
-	if over := p.depth.Load() - slowTables; over >= 0 {
+	if over := p.depth.Load() - slowTables; over >= 0 && !p.replaying.Load() {
 		seconds := float64(bytes) / (slowRate * math.Pow(slowStep, float64(over)))
 		p.next = p.admitted.Add(time.Duration(min(seconds, longestDelay.Seconds()) * float64(time.Second)))
 	}

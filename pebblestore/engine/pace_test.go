@@ -196,8 +196,7 @@ func (h heldCompactions) Create(name string, category vfs.DiskWriteCategory) (vf
 	return h.FS.Create(name, category)
 }
 
-// The tables of a long compaction count until it ends. A busy machine adds as many again meanwhile, however little it
-// writes, because slow batches are flushed early.
+// The tables of a long compaction count until it ends, and a busy machine can add as many again meanwhile.
 func TestFlushesGoOnBesideALongCompaction(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -223,5 +222,32 @@ func TestFlushesGoOnBesideALongCompaction(t *testing.T) {
 		}
 		close(fs.release)
 		writer.Wait()
+	})
+}
+
+// A crash ends the compaction that was to take the tables away. A paced replay would keep the node from serving.
+func TestReplayIsNotPaced(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		fs := heldCompactions{vfs.NewMem(), make(chan struct{})}
+		o := testOptions(t, fs)
+		o.DeferCompactions = true
+		db := open(t, o)
+		defer mustClose(t, db)
+		defer close(fs.release)
+		slowedAfter := func(flushes int) time.Duration {
+			for range flushes {
+				db.commitPairs(t, db.Index()+1, ordered("a"), "first", ordered("c"), "last")
+				mustSync(t, db)
+				synctest.Wait() // for the compaction to begin
+			}
+			return db.Metrics().WriteSlowed
+		}
+		if slowed := slowedAfter(l0StopThreshold + 5); slowed > 0 {
+			t.Errorf("the replay was slowed by %v", slowed)
+		}
+		if db.StartCompactions(); slowedAfter(2) == 0 {
+			t.Error("the writer is not slowed after the replay")
+		}
 	})
 }
