@@ -27,9 +27,9 @@ type Batch struct {
 	probes uint
 }
 
-// NewBatch starts a batch. It waits a little if compactions are behind, and while the memtable is full
-// and the one before it is being flushed. It panics if another batch is open: two writers would be a bug
-// that costs data. It returns tidemark.ErrStopping after Close.
+// NewBatch starts a batch. It waits for the saved filters after Open, a little if compactions are behind, and while the
+// memtable is full and the one before it is being flushed. It panics if another batch is open: two writers would be a
+// bug that costs data. It returns tidemark.ErrStopping after Close.
 func (db *DB) NewBatch() (*Batch, error) {
 	if !db.batchOpen.CompareAndSwap(false, true) {
 		panic("engine: a batch is open already; there may be only one writer")
@@ -39,6 +39,7 @@ func (db *DB) NewBatch() (*Batch, error) {
 		db.batchOpen.Store(false)
 		return nil, err
 	}
+	<-g.filtersRead
 	db.events.pace.admit()
 	g.writer.Lock()
 	g.makeRoom()

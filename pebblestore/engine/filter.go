@@ -59,9 +59,16 @@ const (
 // newKeyFilter returns one of so many filters. Their first parts leave at least half of the limit to those that grow.
 func newKeyFilter(limit int64, free *atomic.Int64, filters int64) *keyFilter {
 	f := &keyFilter{limit: limit, free: free, first: min(firstPartBytes, limit/max(firstPartShare, 2*filters))}
+	f.begin()
+	return f
+}
+
+// begin leaves the filter with an empty first part. The caller has returned the bytes of any others to free.
+func (f *keyFilter) begin() {
+	f.bytes, f.crowded = 0, false
+	f.off.Store(false)
 	f.parts.Store(&[]filterPart{})
 	f.grow()
-	return f
 }
 
 // grow adds a part. If there is no room for one, the newest part takes as many keys again, and denies

@@ -29,7 +29,7 @@ const (
 	imageDiskShare = 4
 )
 
-// filterLog is the file FILTERS. generation.flushing guards it.
+// filterLog is the file FILTERS. generation.flushing guards it once it is read.
 type filterLog struct {
 	fs      FS
 	dir     string
@@ -44,26 +44,42 @@ type filterLog struct {
 
 func (l *filterLog) path() string { return l.fs.PathJoin(l.dir, savedFiltersName) }
 
-// open returns the filters that the file has for the database, or else empty ones.
-func (l *filterLog) open(tables []Table, limit int64) (*filters, error) {
-	l.filters = newFilters(tables, limit)
+// readFilters begins to read the saved filters. That takes seconds in a large store, and the node must vote and copy
+// the log meanwhile.
+func (g *generation) readFilters() {
+	g.filters.loading.Add(1)
+	g.loading.Go(func() {
+		defer close(g.filtersRead)
+		defer g.filters.loading.Add(-1)
+		g.filterLog.read()
+		g.loadSmallFilters()
+	})
+}
+
+// read completes the filters that the file has for the database, and leaves the others empty.
+func (l *filterLog) read() {
 	file, err := l.fs.Open(l.path())
 	if errors.Is(err, fs.ErrNotExist) {
-		return l.filters, nil
+		return
 	}
+	var saved *savedFilters
 	if err == nil {
-		l.saved, err = l.filters.read(file, l.record)
+		saved, err = l.filters.read(steppedReader{file, l.events}, l.record)
 		err = errors.Join(err, file.Close())
 	}
 	if err != nil {
+		l.filters.empty()
+		err = errors.Join(err, l.remove()) // if this fails, the next flush removes the file
 		l.events.log.Info("the saved filters are not used; they are filled anew", "file", l.path(), "reason", err)
-		l.filters = newFilters(tables, limit)
-		return l.filters, l.remove()
+		return
 	}
-	if info, err := l.fs.Stat(l.path()); err != nil || info.Size() != l.saved.size {
-		l.saved = nil // the rest is of a flush that a crash has interrupted
+	for _, table := range saved.tables {
+		l.filters.complete(table)
 	}
-	return l.filters, nil
+	// A longer file has a part of a flush that a crash has interrupted.
+	if info, err := l.fs.Stat(l.path()); err == nil && info.Size() == saved.size {
+		l.saved = saved
+	}
 }
 
 // remove removes the file durably, if there is one.
@@ -165,6 +181,7 @@ func (l *filterLog) warn(err error) {
 
 // saveFilters calls filterLog.refresh, unless filling the filters costs less than applying one memtable again.
 func (g *generation) saveFilters(fold bool) {
+	<-g.filtersRead
 	small := g.db.Metrics().Total().TablesSize <= min(smallStoreBytes, int64(g.memtableBytes))
 	g.flushing.Lock()
 	defer g.flushing.Unlock()
@@ -175,6 +192,7 @@ func (g *generation) saveFilters(fold bool) {
 
 // eraseHashes leaves no hash in the file. One would confirm the guess of a name that was purged.
 func (g *generation) eraseHashes() error {
+	<-g.filtersRead
 	g.flushing.Lock()
 	defer g.flushing.Unlock()
 	l := &g.filterLog

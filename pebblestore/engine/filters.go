@@ -3,6 +3,7 @@ package engine
 import (
 	"bytes"
 	"hash/maphash"
+	"slices"
 	"sync/atomic"
 
 	"github.com/cespare/xxhash/v2"
@@ -52,6 +53,20 @@ func newFilters(tables []Table, limit int64) *filters {
 	return f
 }
 
+// empty forgets all keys. No filter is complete or being filled, and there is no batch.
+func (f *filters) empty() {
+	used := slices.DeleteFunc(slices.Clone(f.byTable), func(filter *keyFilter) bool { return filter == nil })
+	for _, filter := range used {
+		f.free.Add(filter.bytes)
+	}
+	for _, filter := range used {
+		filter.begin()
+	}
+}
+
+// complete lets later views trust the filter of a table.
+func (f *filters) complete(table byte) { f.of(table).completed.Store(f.completed.Add(1)) }
+
 // of returns the filter of a table, or nil.
 func (f *filters) of(table byte) *keyFilter {
 	if int(table) < len(f.byTable) {
@@ -98,7 +113,7 @@ func (g *generation) loadFilter(table byte) {
 				return
 			}
 		}
-		filter.completed.Store(g.filters.completed.Add(1))
+		g.filters.complete(table)
 		signal(g.unsaved)
 	})
 }
@@ -182,7 +197,7 @@ func (v *View) missed(table byte, shape Shape) {
 	g := v.generation
 	filter := g.filters.of(table)
 	switch {
-	case filter == nil || !g.filters.wanted || g.layout.Tables[table].Shape != shape:
+	case filter == nil || !g.filters.wanted || g.layout.Tables[table].Shape != shape || !isClosed(g.filtersRead):
 	case filter.off.Load():
 		g.events.unfiltered.Add(1)
 	case filter.completed.Load() == 0 && filter.misses.Add(1) == missesBeforeLoad:

@@ -105,9 +105,11 @@ func (g *generation) rotateTombstones() {
 	g.drop(last)
 }
 
-func (g *generation) isStopped() bool {
+func (g *generation) isStopped() bool { return isClosed(g.stop) }
+
+func isClosed(c chan struct{}) bool {
 	select {
-	case <-g.stop:
+	case <-c:
 		return true
 	default:
 		return false

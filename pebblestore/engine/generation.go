@@ -39,6 +39,8 @@ type generation struct {
 	lastFilters atomic.Bool
 	// loading are the goroutines that fill filters.
 	loading sync.WaitGroup
+	// filtersRead is closed when the saved filters are read or refused. Batches and filterLog wait for that.
+	filtersRead chan struct{}
 
 	// memtableBytes and tombstoneDelay are from Options.
 	memtableBytes  int
@@ -116,6 +118,7 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 		chunks: chunkPool{limit: o.MemtableBytes/chunkBytes + 1},
 		wake:   make(chan struct{}, 1), stop: make(chan struct{}), done: make(chan struct{}),
 		ending: make(chan struct{}), rows: newRowCache(o.Layout.Cached, o.BlockCacheBytes/rowCacheShare),
+		filters: newFilters(o.Layout.Tables, o.FilterBytes), filtersRead: make(chan struct{}),
 	}
 	g.flushed = sync.NewCond(&g.mu)
 	g.options.EventListener.CompactionEnd = g.compactionEnded
@@ -130,7 +133,7 @@ func openGeneration(dir string, number, durable uint64, o *Options, e *events, f
 	if err != nil {
 		return nil, errors.Join(err, g.db.Close())
 	}
-	g.loadSmallFilters()
+	g.readFilters()
 	signal(g.unsaved)
 	go g.flushUntilStopped()
 	if e.backgroundErrors.Load() == failures {
@@ -159,7 +162,7 @@ func (g *generation) load(found *finding, o *Options) error {
 	if err != nil {
 		return found.suspect(err)
 	}
-	g.filterLog = filterLog{fs: g.fs, dir: g.dir, events: g.events, index: index, record: record}
+	g.filterLog = filterLog{fs: g.fs, dir: g.dir, events: g.events, filters: g.filters, index: index, record: record}
 	if format < g.layout.Format {
 		g.compactions.start()
 		// A migration writes keys past the filters, and leaves the record as it is.
@@ -169,9 +172,6 @@ func (g *generation) load(found *finding, o *Options) error {
 		if err := g.migrate(format, o); err != nil {
 			return err
 		}
-	}
-	if g.filters, err = g.filterLog.open(g.layout.Tables, o.FilterBytes); err != nil {
-		return err
 	}
 	g.measureDebt()
 	last := &commit{index: index, record: record}

@@ -10,6 +10,7 @@ import (
 
 // markInstalled replaces the record of a received state, durably; see Layout.Installed.
 func (g *generation) markInstalled(announced []byte) error {
+	<-g.filtersRead
 	record, err := g.layout.Installed(g.last.Load().record, announced)
 	if err != nil {
 		return err

@@ -64,7 +64,7 @@ type Metrics struct {
 
 	// UnfilteredLookups counts the lookups that read the disk in vain because Options.FilterBytes is too small.
 	UnfilteredLookups uint64
-	// FiltersLoading is the number of filters that are being filled from the disk.
+	// FiltersLoading is the number of filters that are being filled from the disk, or 1 while saved ones are read.
 	FiltersLoading int64
 
 	// PurgePendingSince is the time of the oldest write whose old values may still be in a file, or zero.

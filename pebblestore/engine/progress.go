@@ -2,6 +2,7 @@ package engine
 
 import (
 	"errors"
+	"io"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -129,4 +130,15 @@ func (f steppedFile) SyncData() error {
 func (f steppedFile) SyncTo(length int64) (fullSync bool, err error) {
 	defer f.events.wrote()
 	return f.File.SyncTo(length)
+}
+
+// steppedReader counts each read of up to a MiB as a step, for a file that the writer waits for.
+type steppedReader struct {
+	io.Reader
+	events *events
+}
+
+func (r steppedReader) Read(p []byte) (int, error) {
+	defer r.events.work.Step()
+	return r.Reader.Read(p[:min(len(p), 1<<20)])
 }

@@ -211,7 +211,6 @@ func (f *filters) readImages(from io.Reader) (tables []byte, err error) {
 		if err := filter.read(from); err != nil {
 			return nil, err
 		}
-		filter.completed.Store(f.completed.Add(1))
 		tables = append(tables, byte(table))
 	}
 }

@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"io"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
 
 const savedKeys = 2000
@@ -39,6 +42,7 @@ func largeStore(t *testing.T) (o Options, saved string) {
 func expectSavedKeys(t *testing.T, o Options, filters uint32, keys int) *DB {
 	t.Helper()
 	db := open(t, o)
+	<-db.generation.filtersRead
 	if got := db.generation.filters.completed.Load(); got != filters {
 		t.Errorf("%d filters are complete, and not %d", got, filters)
 	}
@@ -154,6 +158,40 @@ func TestWriterUsesTheFilledPartOfAFilter(t *testing.T) {
 		}
 		if denied < savedKeys*45/100 || denied > savedKeys/2 {
 			t.Errorf("%d of %d absent keys are denied by half a filter", denied, savedKeys)
+		}
+	})
+}
+
+// A node that has opened its store votes and copies the log. Only its batches need the filters, which may be large.
+func TestOpenDoesNotWaitForSavedFilters(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		o, saved := largeStore(t)
+		o.FS = errorfs.Wrap(o.FS, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			if op.Path == saved && op.Kind == errorfs.OpFileRead {
+				time.Sleep(time.Minute)
+			}
+			return nil
+		}))
+		began := time.Now()
+		db := open(t, o)
+		defer mustClose(t, db)
+		for i := range savedKeys + 2*missesBeforeLoad {
+			if got := db.value(t, savedKey(i)) == "x"; got != (i < savedKeys) {
+				t.Fatalf("key %d is found: %v", i, got)
+			}
+		}
+		if took := time.Since(began); took > 0 || db.Metrics().FiltersLoading != 1 {
+			t.Errorf("opening and reading took %v; %d filters are loading", took, db.Metrics().FiltersLoading)
+		}
+		steps := db.Steps()
+		b, err := db.NewBatch()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer b.Discard()
+		if b.view.filtered != 2 || db.Steps() == steps {
+			t.Errorf("the first batch has %d filters, after %d steps", b.view.filtered, db.Steps()-steps)
 		}
 	})
 }

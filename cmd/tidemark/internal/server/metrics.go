@@ -62,7 +62,7 @@ var storeMetrics = []storeMetric{
 	storeNumber(gauge, "compactions_running", "Compactions in progress.",
 		func(m *pebblestore.Metrics) float64 { return float64(m.CompactionsRunning) }),
 	storeNumber(gauge, "filters_loading",
-		"Filters of names that are being filled from the disk, as after a join. Calls are slower meanwhile.",
+		"Filters of names that are being loaded. Calls are slower meanwhile, and after a start writes wait.",
 		func(m *pebblestore.Metrics) float64 { return float64(m.FiltersLoading) }),
 	storeNumber(gauge, "compaction_debt_bytes", "Estimated bytes that compactions still have to rewrite.",
 		func(m *pebblestore.Metrics) float64 { return float64(m.CompactionDebtBytes) }),
