@@ -61,6 +61,8 @@ type seat struct {
 	asked time.Duration
 	// copyTime and applyTime are the means for one entry, of the last process that has had many without starving.
 	copyTime, applyTime time.Duration
+	// reading is how long the process has read its saved filters. It reports that wait only after its first batch.
+	reading time.Duration
 	// suspected says that the node may have led when it went away, and succeeded that a leader was known since.
 	suspected, succeeded bool
 }
@@ -169,8 +171,15 @@ func (w *servingWatch) ask(ctx context.Context, i int) {
 func (s *seat) note(pid int, stats host.Stats) {
 	s.installs = pid == s.answered &&
 		(stats.SnapshotBytes != s.last.SnapshotBytes || stats.SnapshotsInstalled != s.last.SnapshotsInstalled)
-	if pid != s.answered || s.installs || s.node.Slowdown() > 1 {
+	// The first batch waits for the saved filters, which says nothing about the time of an entry.
+	if pid != s.answered || s.installs || s.node.Slowdown() > 1 || s.last.Applying == 0 {
 		s.first = stats
+	}
+	if pid != s.answered {
+		s.reading = 0
+	}
+	if stats.FiltersLoading > 0 && stats.Applying == 0 {
+		s.reading = max(s.reading, min(s.asked-s.since, startPatience))
 	}
 	s.last, s.answered = stats, pid
 	if stats.LastLogIndex >= s.first.LastLogIndex+manyEntries {
@@ -232,7 +241,7 @@ func (s *seat) voter(now time.Duration, leader host.Stats) majority.Voter {
 		ID: string(s.node.ID()), Notice: majority.NoticeSilent, Leads: s.answered == s.pid && s.last.Leads,
 		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex,
 		Age:      min(now-s.asked, startPatience),
-		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown, Applying: s.last.Applying,
+		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown, Applying: max(s.last.Applying, s.reading),
 	}
 	switch {
 	case s.pid == 0:

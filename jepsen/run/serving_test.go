@@ -47,6 +47,28 @@ func TestSilenceExcusesNoCopyForEver(t *testing.T) {
 	}
 }
 
+func TestReadingFiltersCountsAsApplyingOnlyDuringAStart(t *testing.T) {
+	s := seat{node: namedNode{}}
+	reads := host.Stats{FiltersLoading: 1}
+	for i, answer := range []struct {
+		pid         int
+		stats       host.Stats
+		asked, want time.Duration
+	}{
+		{1, reads, time.Second, time.Second},
+		{1, host.Stats{}, 2 * time.Second, time.Second},
+		{1, host.Stats{FiltersLoading: 1, Applying: 3 * time.Second}, 5 * time.Second, 3 * time.Second},
+		{2, host.Stats{}, time.Second, 0},
+		{3, reads, time.Hour, startPatience},
+	} {
+		s.asked = answer.asked
+		s.note(answer.pid, answer.stats)
+		if got := s.voter(answer.asked, host.Stats{}).Applying; got != answer.want {
+			t.Errorf("after answer %d it has applied for %v, want %v", i, got, answer.want)
+		}
+	}
+}
+
 // The counters of a process begin at 0, but its indexes do not.
 func TestTimesOfAnEntryOutlastARestart(t *testing.T) {
 	s := seat{node: namedNode{}}
@@ -57,7 +79,10 @@ func TestTimesOfAnEntryOutlastARestart(t *testing.T) {
 	if s.copyTime != 50*time.Millisecond || s.applyTime != 100*time.Millisecond {
 		t.Errorf("an entry takes %v to copy and %v to apply", s.copyTime, s.applyTime)
 	}
-	if s.note(2, host.Stats{LastLogIndex: 300, AppliedIndex: 100, Applying: 10 * time.Second}); s.applyTime != 200*time.Millisecond {
+	if s.note(2, host.Stats{LastLogIndex: 300, AppliedIndex: 100, Applying: 10 * time.Second}); s.applyTime != 100*time.Millisecond {
+		t.Errorf("the first batch, which waits for the filters, has changed the time to %v", s.applyTime)
+	}
+	if s.note(2, host.Stats{LastLogIndex: 300, AppliedIndex: 150, Applying: 20 * time.Second}); s.applyTime != 200*time.Millisecond {
 		t.Errorf("the new process takes %v to apply an entry", s.applyTime)
 	}
 }
