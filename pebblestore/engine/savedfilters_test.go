@@ -106,6 +106,39 @@ func TestFiltersOfAnEarlierStateAreNotUsed(t *testing.T) {
 	mustClose(t, expectSavedKeys(t, o, 0, savedKeys+200)) // nor are filters saved that lack keys
 }
 
+// Damage shows only when the filters have taken their memory.
+func TestRefusedFiltersBeginAnew(t *testing.T) {
+	t.Parallel()
+	o, saved := largeStore(t)
+	content := contentOf(t, o.FS, saved)
+	content[len(content)-1]++
+	if err := writeFileSync(o.FS, saved, content); err != nil {
+		t.Fatal(err)
+	}
+	db := expectSavedKeys(t, o, 0, savedKeys)
+	defer mustClose(t, db)
+	g := db.generation
+	if got, want := g.filters.free.Load(), newFilters(o.Layout.Tables, o.FilterBytes).free.Load(); got != want {
+		t.Errorf("%d bytes are free, want %d", got, want)
+	}
+	g.loadFilter(tableFilteredHashed)
+	g.loading.Wait()
+	commitOne(t, db, 3, func(b *Batch) {
+		denied := 0
+		for i := range savedKeys {
+			if !b.MayHave([]byte(savedKey(i))) {
+				t.Fatalf("key %d is denied", i)
+			}
+			if !b.MayHave([]byte(savedKey(i) + "-")) {
+				denied++
+			}
+		}
+		if denied < savedKeys*9/10 {
+			t.Errorf("only %d of %d absent keys are denied", denied, savedKeys)
+		}
+	})
+}
+
 // Saved filters would deny keys that exist if other bits stood for them.
 func TestSavedVersionPinsTheBits(t *testing.T) {
 	t.Parallel()
