@@ -66,14 +66,14 @@ func TestDeferredCompactions(t *testing.T) {
 	for name, start := range map[string]func(*testing.T, *DB){
 		"the call":    func(_ *testing.T, db *DB) { db.StartCompactions() },
 		"a purge":     mustPurge,
-		"more tables": func(t *testing.T, db *DB) { pile(t, db, slowTables-freshTables) },
+		"more tables": func(t *testing.T, db *DB) { pile(t, db, 2) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			o := testOptions(t, vfs.NewMem())
 			o.DeferCompactions = true
 			db := open(t, o)
 			defer mustClose(t, db)
-			pile(t, db, freshTables+1)
+			pile(t, db, l0StopThreshold-2)
 			time.Sleep(time.Minute)
 			if n := db.Metrics().Compactions; n > 0 {
 				t.Errorf("%d compactions before %s", n, name)

@@ -57,8 +57,8 @@ type pace struct {
 func (g *generation) measureDebt() int32 {
 	m := g.db.Metrics()
 	depth := g.freshDepth(m.Levels[0].Sublevels)
-	if depth >= slowTables {
-		g.compactions.start() // so that they are under way when the writer is slowed down
+	if depth >= l0StopThreshold {
+		g.compactions.start() // deferring them any longer would stop the flushes
 	}
 	behind := false
 	for i := 1; i < len(m.Levels)-1; i++ {
