@@ -219,6 +219,7 @@ func TestLeaderThatAppliesNothingResignsIfAnotherVoterDoes(t *testing.T) {
 	}{
 		"three voters":          {voters: 3, elections: 1},
 		"two voters":            {voters: 2, elections: 1},
+		"five voters":           {voters: 5, down: 2, elections: 1},
 		"a follower is down":    {voters: 3, down: 1, elections: 1},
 		"a follower stops too":  {voters: 3, stopped: 1, elections: 1},
 		"nobody applies at all": {voters: 3, stopped: 2},
@@ -234,6 +235,9 @@ func TestLeaderThatAppliesNothingResignsIfAnotherVoterDoes(t *testing.T) {
 			stopApplying(t, c.first)
 			c.wantElections(0, 4*time.Second)
 			c.wantElections(test.elections, 3*time.Second)
+			if test.elections > 0 {
+				c.propose("after the election")
+			}
 			c.wantElections(0, 30*time.Second)
 		})
 	}
