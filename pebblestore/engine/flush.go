@@ -217,7 +217,7 @@ func (g *generation) isPiledUp() bool {
 }
 
 // awaitCompactions waits while there are too many fresh tables. The writer is slowed down long before, so that
-// happens only if compactions fail or hang, or if one outlasts dozens of flushes.
+// happens only if compactions fail or hang, if one outlasts dozens of flushes, or in a replay, which is not slowed.
 func (g *generation) awaitCompactions() {
 	if !g.isPiledUp() {
 		return
