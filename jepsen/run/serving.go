@@ -179,7 +179,7 @@ func (s *seat) note(pid int, stats host.Stats) {
 		s.reading = 0
 	}
 	if stats.FiltersLoading > 0 && stats.Applying == 0 {
-		s.reading = max(s.reading, min(s.asked-s.since, startPatience))
+		s.reading = max(s.reading, s.asked-s.since)
 	}
 	s.last, s.answered = stats, pid
 	if stats.LastLogIndex >= s.first.LastLogIndex+manyEntries {
@@ -241,7 +241,8 @@ func (s *seat) voter(now time.Duration, leader host.Stats) majority.Voter {
 		ID: string(s.node.ID()), Notice: majority.NoticeSilent, Leads: s.answered == s.pid && s.last.Leads,
 		Stored: max(s.last.LastLogIndex, s.last.AppliedIndex), Applied: s.last.AppliedIndex,
 		Age:      min(now-s.asked, startPatience),
-		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown, Applying: max(s.last.Applying, s.reading),
+		CopyTime: s.copyTime * slowdown, ApplyTime: s.applyTime * slowdown,
+		Applying: max(s.last.Applying, s.reading) - max(0, s.reading-startPatience),
 	}
 	switch {
 	case s.pid == 0:

@@ -60,6 +60,7 @@ func TestReadingFiltersCountsAsApplyingOnlyDuringAStart(t *testing.T) {
 		{1, host.Stats{FiltersLoading: 1, Applying: 3 * time.Second}, 5 * time.Second, 3 * time.Second},
 		{2, host.Stats{}, time.Second, 0},
 		{3, reads, time.Hour, startPatience},
+		{3, host.Stats{Applying: time.Hour + time.Second}, 2 * time.Hour, startPatience + time.Second},
 	} {
 		s.asked = answer.asked
 		s.note(answer.pid, answer.stats)
